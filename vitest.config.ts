@@ -66,17 +66,25 @@ const builtCode: Plugin = {
   },
 }
 
+/** A campaign repeats a fault for an hour or more in one test. */
+const isCampaign = process.env['GOMQ_LONG'] !== undefined
+
+/** These limits guard against hanging. A test that a busy machine brings near them is too long: split it. */
+const timeouts = (ms: number) => ({ testTimeout: isCampaign ? 0 : ms, hookTimeout: isCampaign ? 0 : ms })
+
 const shared = {
   // Files share a process and what they import: loading it again for each takes longer than most tests. So a test
   // restores what it changes globally, and ends what it has started.
   isolate: false,
-  // These limits guard against hanging, not against a busy machine.
-  testTimeout: 300_000,
-  hookTimeout: 300_000,
-  expect: { poll: { timeout: 120_000 } },
+  ...timeouts(120_000),
+  // Less than the test's own timeout, whose error names no cause.
+  expect: { poll: { timeout: 100_000 } },
   // Node.js loads what is built, as it does for users.
   server: { deps: { external: [/\/dist\//] } },
 }
+
+/** For tests with real processes. Environment variables go back by themselves. */
+const e2e = { ...shared, unstubEnvs: true, env: withoutExtraCertificates }
 
 const ROOT = import.meta.dirname
 const PACKAGES = packagesOf(ROOT)
@@ -107,6 +115,8 @@ const UNBUNDLED_BROKER = {
 const isLinux = process.platform === 'linux'
 const CONTRACT_FOLDERS = ['e2e/test/contract', 'e2e/test/full/contract']
 const isContract = (path: string) => CONTRACT_FOLDERS.some((folder) => path.startsWith(`${folder}/`))
+/** Tests that download and install packages or a Helm chart, which takes minutes on a busy machine. */
+const isInstall = (path: string) => /\/test\/nightly\/(installing|kubernetes)\//.test(path)
 const runsHere = (path: string) => isLinux || EVERYWHERE.some((name) => path.split('/').at(-1)!.startsWith(name))
 
 /** Whether the system has a file system in memory with plenty of space. That of a container is often tiny. */
@@ -137,6 +147,7 @@ export default defineConfig(({ mode }) => {
       exclude: present.filter((path) => path.endsWith('.test.ts') && !include.includes(path)),
     }
   }
+  const e2eTests = testsOf('e2e').filter((path) => !isContract(path) && runsHere(path))
   const unitHomes = ['bench', ...PACKAGES]
   return {
     test: {
@@ -178,19 +189,8 @@ export default defineConfig(({ mode }) => {
             ...(tier !== undefined && { expect: { poll: { timeout: 20_000 } } }),
           },
         },
-        {
-          test: {
-            ...shared,
-            name: 'e2e',
-            include: testsOf('e2e').filter((path) => !isContract(path) && runsHere(path)),
-            // Some tests install packages, which takes minutes on a busy machine.
-            testTimeout: 1_200_000,
-            hookTimeout: 1_200_000,
-            // Environment variables go back by themselves.
-            unstubEnvs: true,
-            env: withoutExtraCertificates,
-          },
-        },
+        { test: { ...e2e, name: 'e2e', include: e2eTests.filter((path) => !isInstall(path)) } },
+        { test: { ...e2e, ...timeouts(1_200_000), name: 'installs', include: e2eTests.filter(isInstall) } },
       ],
     },
   }

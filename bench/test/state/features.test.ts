@@ -37,7 +37,7 @@ test('a selected row runs after those before it: to warm up, at its size, and at
   )
   expect(rows).toMatchObject([{ scenario: 'backlog', work: 'count', through: 'HTTP', size: 20 }])
   expect(counted).toEqual([20, 20, 20, 20, 20, 20, 200, 200, 200])
-}, 60_000)
+})
 
 test('a scenario has no figures if a row has not done its work, is too slow or lacks a program', async () => {
   const rows = await tableOf(
@@ -53,4 +53,4 @@ test('a scenario has no figures if a row has not done its work, is too slow or l
     { scenario: 'hangs', failed: 'add, size 10: not done after 1 s' },
     { scenario: 'lacks', missing: 'no Python' },
   ])
-}, 60_000)
+})

@@ -30,5 +30,4 @@ test.each([
     expect(delivered, `at the durable consumer; seed ${seed}`).toEqual(ONCE_IN_ORDER)
     expect(ledger.count('acked'), 'a run that hardly publishes proves nothing').toBeGreaterThan(rounds * 50)
   },
-  1_800_000,
 )

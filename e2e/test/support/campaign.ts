@@ -6,8 +6,6 @@ import { seedsOf } from '@gomq/test-support/seeds'
  */
 export const isLong = process.env['GOMQ_LONG'] !== undefined
 export const [seed] = seedsOf(20_262)
-/** Time limit of a test that tries its fault many times in a campaign. */
-export const LONG_MS = isLong ? 3_600_000 : 1_200_000
 
 /**
  * How often a fault is tried: `GOMQ_ROUNDS` times if that is set, else `long` times in a campaign and `short` times

@@ -8,7 +8,6 @@ const SEEDS = process.env['GOMQ_LONG'] === '1' ? Array.from({ length: 200 }, (_,
 
 it.each([1, 3])(
   'with %i brokers and a faulty bucket, a restore gets all that the leader has reported',
-  { timeout: 3_600_000 },
   async (brokers) => {
     for (const seed of SEEDS) {
       const { violations, counts } = await simulate({ seed, brokers, steps: 150, crc32, settle, isArchived: true })

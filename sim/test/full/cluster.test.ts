@@ -35,9 +35,7 @@ it('the same seed gives the same run of a cluster, and another seed another run'
   expect((await run(9, 3, 20)).traceHash).not.toBe(first.traceHash)
 })
 
-it('a cluster keeps its promises over crashes, pauses, partitions, wiped disks and a failing coordinator', {
-  timeout: 36_000_000,
-}, async () => {
+it('a cluster keeps its promises over crashes, pauses, partitions, wiped disks and a failing coordinator', async () => {
   let acked = 0
   let publishes = 0
   for (const brokers of [3, 5] as const)
@@ -50,9 +48,7 @@ it('a cluster keeps its promises over crashes, pauses, partitions, wiped disks a
   expect(acked / publishes).toBeGreaterThan(0.4)
 })
 
-it('a cluster that is upgraded during the run gets the new feature level when all brokers can read it, and no broker stops', {
-  timeout: 600_000,
-}, async () => {
+it('a cluster that is upgraded during the run gets the new feature level when all brokers can read it, and no broker stops', async () => {
   for (const seed of upTo(LONG ? 200 : 1)) {
     const options = { seed, steps: STEPS, brokers: 3, crc32, settle, isUpgraded: true }
     const { violations, trace } = await simulate(options)
@@ -62,6 +58,6 @@ it('a cluster that is upgraded during the run gets the new feature level when al
 })
 
 if (LONG)
-  it('seeds of a cluster that once found a bug find none', { timeout: 3_600_000 }, async () => {
+  it('seeds of a cluster that once found a bug find none', async () => {
     for (const [seed, brokers, steps] of kept) await expectSound(seed, brokers, steps)
   })

@@ -13,7 +13,6 @@ it.each([
   { brokers: 3, seeds: LONG ? 500 : 1 },
 ])(
   'a queue on $brokers brokers keeps its promises while workers block, die and return late',
-  { timeout: 3_600_000 },
   async ({ brokers, seeds }) => {
     const totals = { jobs: 0, started: 0, rests: 0 }
     for (let seed = 1; seed <= seeds; seed++) {

@@ -11,7 +11,7 @@ const run = (options: Pick<SimulationOptions, 'seed' | 'brokers' | 'plant' | 'fa
 it.each([
   { brokers: 1, seeds: LONG ? 1_000 : 6 },
   { brokers: 3, seeds: LONG ? 500 : 2 },
-])('budgets on $brokers brokers agree with the ledger', { timeout: 3_600_000 }, async ({ brokers, seeds }) => {
+])('budgets on $brokers brokers agree with the ledger', async ({ brokers, seeds }) => {
   let exact = 0
   for (let seed = 1; seed <= seeds; seed++) {
     const { violations, counts } = await run({ seed, brokers })

@@ -64,25 +64,19 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
 const options = { seed: SEED, steps: STEPS, brokers: 3, crc32, settle }
 
 describe('the simulator, with a planted bug of a cluster,', () => {
-  it.each(PLANTS)(`finds '%s' within ${SEEDS_MAX} seeds of ${STEPS} steps`, { timeout: 600_000 }, async (plant) => {
+  it.each(PLANTS)(`finds '%s' within ${SEEDS_MAX} seeds of ${STEPS} steps`, async (plant) => {
     const { faults, invariant, seed = SEED } = EXPECTED[plant]
     const found = await hunt(plant, SEEDS_MAX, { ...options, seed, faults })
     expect(found?.caught.invariant).toMatch(invariant)
   })
 
   if (LONG)
-    it.each(CLUSTER_PLANTS)(
-      "finds '%s' within 40 seeds of 600 steps, among all other faults",
-      { timeout: 3_600_000 },
-      async (plant) => {
-        expect(await hunt(plant, 40, { ...options, steps: 600 })).toBeDefined()
-      },
-    )
+    it.each(CLUSTER_PLANTS)("finds '%s' within 40 seeds of 600 steps, among all other faults", async (plant) => {
+      expect(await hunt(plant, 40, { ...options, steps: 600 })).toBeDefined()
+    })
 })
 
-it('without a planted bug, the faults that arrange which broker leads break nothing', {
-  timeout: 600_000,
-}, async () => {
+it('without a planted bug, the faults that arrange which broker leads break nothing', async () => {
   // One run may end before each fault has had its turn.
   let missing = [...DEPOSED, ...LEFT_BEHIND, ...OLD_FIRST]
   for (let seed = 2; seed < 6 && missing.length > 0; seed++) {

@@ -10,9 +10,7 @@ const PLANT_SEEDS_MAX = 8
 const run = (seed: number, plant: Plant | null = null) =>
   simulate({ seed, steps: 200, crc32, settle, plant, isRestored: true })
 
-it('a client that stays connected while the log is reset to an earlier state gets every new message', {
-  timeout: 3_600_000,
-}, async () => {
+it('a client that stays connected while the log is reset to an earlier state gets every new message', async () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { violations, trace } = await run(seed)
     expect(violations, `seed ${seed}: ${trace.slice(-20).join('\n')}`).toEqual([])

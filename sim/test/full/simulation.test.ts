@@ -21,9 +21,7 @@ async function run(seed: number, steps = 150, isGoverned = true) {
   return traceHash
 }
 
-it('a broker keeps its promises over crashes, cuts, stalls, full disks, restarts, take-overs and policies', {
-  timeout: 3_600_000,
-}, async () => {
+it('a broker keeps its promises over crashes, cuts, stalls, full disks, restarts, take-overs and policies', async () => {
   const hashes: number[] = []
   for (const seed of SEEDS) hashes.push(await run(seed))
   expect(await run(1), 'the same seed gives the same run').toBe(hashes[0])

@@ -4,8 +4,8 @@ import type { Tier } from './tiers.js'
 export interface Program {
   /** The names that its file may have; by default only the program's name. */
   readonly files?: readonly string[]
-  /** Arguments with which the file must succeed, if its presence is not enough. */
-  readonly probe?: readonly string[]
+  /** For Python: the modules that it must have, separated by commas. */
+  readonly imports?: string
   readonly debian?: string
   readonly conda?: string
   /** A conda environment apart from the shared one, for a certain version. The program is looked for only there. */
@@ -60,43 +60,43 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   ip: { debian: 'iproute2', tier: 'nightly' },
   mosquitto: { debian: 'mosquitto' },
   mosquitto_sub: { debian: 'mosquitto-clients' },
-  python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python' },
+  python3: { imports: 'urllib.request', debian: 'python3', conda: 'python' },
   'python-oldest': {
     files: ['python3.10'],
-    probe: ['-c', 'import numpy, pydantic'],
+    imports: 'numpy, pydantic',
     conda: 'python=3.10 numpy pydantic',
     environment: 'python-oldest',
   },
   'python-newest': { files: ['python3.15'], conda: 'python=3.15', environment: 'python-newest' },
   fastapi: {
     files: ['python3.10'],
-    probe: ['-c', 'import fastapi, uvicorn'],
+    imports: 'fastapi, uvicorn',
     conda: 'python=3.10 fastapi-core uvicorn',
     environment: 'python-oldest',
   },
-  pip: { files: ['python3'], probe: ['-c', 'import pip'], debian: 'python3-pip', conda: 'pip', tier: 'nightly' },
+  pip: { files: ['python3'], imports: 'pip', debian: 'python3-pip', conda: 'pip', tier: 'nightly' },
   ruff: { conda: 'ruff=0.16' },
   mypy: { conda: 'mypy=1.20' },
-  paho: { files: ['python3'], probe: ['-c', 'import paho.mqtt.client'], debian: 'python3-paho-mqtt' },
+  paho: { files: ['python3'], imports: 'paho.mqtt.client', debian: 'python3-paho-mqtt' },
   pyjwt: {
     files: ['python3'],
-    probe: ['-c', 'import jwt, paho.mqtt.client'],
+    imports: 'jwt, paho.mqtt.client',
     debian: 'python3-jwt python3-paho-mqtt',
   },
   celery: {
     files: ['python3'],
-    probe: ['-c', 'import boto3, celery, pycurl'],
+    imports: 'boto3, celery, pycurl',
     debian: 'python3-celery python3-boto3 python3-pycurl',
   },
   django: {
     files: ['python3.13'],
-    probe: ['-c', 'import django, psycopg'],
+    imports: 'django, psycopg',
     conda: 'python=3.13 django=6.0 psycopg',
     environment: 'django',
   },
   'django-backport': {
     files: ['python3.10'],
-    probe: ['-c', 'import django_tasks, psycopg'],
+    imports: 'django_tasks, psycopg',
     conda: 'python=3.10 django=5.2 django-tasks psycopg',
     environment: 'python-oldest',
   },

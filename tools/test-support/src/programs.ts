@@ -15,15 +15,14 @@ const postgresFolders = () =>
 /** The `PATH` of tests. Debian puts servers into /usr/sbin, which only root has in its `PATH`. */
 export const PROGRAMS_PATH: string = [process.env['PATH'], '/usr/sbin', join(CONDA_FOLDER, 'env/bin')].join(delimiter)
 
+/** The files that were found. A search may start Python, which takes longer than many tests. */
+const found = new Map<ProgramName, string>()
+
 /** The file of a program; undefined if it is not installed. */
 export function pathOf(name: ProgramName): string | undefined {
-  const { files = [name], probe, environment } = PROGRAMS[name]
-  const folders = environment
-    ? [join(CONDA_FOLDER, environment, 'bin')]
-    : [...PROGRAMS_PATH.split(delimiter), ...postgresFolders()]
-  return files
-    .flatMap((file) => folders.map((folder) => join(folder, file)))
-    .find((path) => existsSync(path) && (probe === undefined || spawnSync(path, probe).status === 0))
+  const path = found.get(name) ?? search(name)
+  if (path !== undefined) found.set(name, path)
+  return path
 }
 
 /** Why a program cannot be started, as the reason to skip a test; undefined if it is installed. */
@@ -35,4 +34,18 @@ export function missing(name: ProgramName): string | undefined {
     conda && `'${conda}' of conda-forge, with micromamba`,
   ]
   return `${name} is not installed (${sources.filter(Boolean).join(', or ')})`
+}
+
+function search(name: ProgramName): string | undefined {
+  const { files = [name], imports, environment } = PROGRAMS[name]
+  const folders = environment
+    ? [join(CONDA_FOLDER, environment, 'bin')]
+    : [...PROGRAMS_PATH.split(delimiter), ...postgresFolders()]
+  for (const path of files.flatMap((file) => folders.map((folder) => join(folder, file))).filter(existsSync)) {
+    if (imports === undefined) return path
+    // The file may be the script of a version manager, which is slower to start than Python itself.
+    const { status, stdout } = spawnSync(path, ['-c', `import sys, ${imports}; print(sys.executable)`])
+    if (status === 0) return String(stdout).trim()
+  }
+  return undefined
 }

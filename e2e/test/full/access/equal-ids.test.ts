@@ -99,7 +99,7 @@ test('two connections that use equal request ids, subscription ids and sequences
       `${counts.acknowledged} acknowledged, ${counts.again} delivered again; stored ${stored.length}`,
   )
   expect(stored).toHaveLength(counts.acked)
-}, 600_000)
+})
 
 function topicOf(i: number, round: number): string {
   return `equal/${NAMES[i]}/${round}`

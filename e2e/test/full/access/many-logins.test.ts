@@ -4,7 +4,7 @@ import { connect, type GomqClient } from '@gomq/client'
 import { decodePacket, encodeFrame, encodePlainCredentials, FrameSplitter, PacketType } from '@gomq/protocol'
 import { nativeConnectPacket } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { isLong, LONG_MS } from '../../support/campaign.js'
+import { isLong } from '../../support/campaign.js'
 import { addUser, authorizationOf, ROOT } from '../../support/clients/users.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 
@@ -66,63 +66,59 @@ async function comeIn(address: string, { name, password }: Login): Promise<Socke
   }
 }
 
-test(
-  'after a restart all devices and people are connected within a minute, while the broker stays responsive',
-  async () => {
-    await using broker = await BrokerProcess.start({ args: ['--connections-max', '12000'] })
-    await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
-    const authorization = authorizationOf({
-      name: 'scraper',
-      password: await addUser(broker.httpUrl, { name: 'scraper', roles: ['monitor'] }, ROOT),
-    })
-    const devices = await addUsers(broker.httpUrl, DEVICES, DEVICES_AT_ONCE, (i) => ({ name: `d${i}` }))
-    const people = await addUsers(broker.httpUrl, PEOPLE, PEOPLE_AT_ONCE, (i) => ({
-      name: `p${i}`,
-      password: `correct horse ${i}`,
-    }))
-    await broker.restart()
+test('after a restart all devices and people are connected within a minute, while the broker stays responsive', async () => {
+  await using broker = await BrokerProcess.start({ args: ['--connections-max', '12000'] })
+  await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
+  const authorization = authorizationOf({
+    name: 'scraper',
+    password: await addUser(broker.httpUrl, { name: 'scraper', roles: ['monitor'] }, ROOT),
+  })
+  const devices = await addUsers(broker.httpUrl, DEVICES, DEVICES_AT_ONCE, (i) => ({ name: `d${i}` }))
+  const people = await addUsers(broker.httpUrl, PEOPLE, PEOPLE_AT_ONCE, (i) => ({
+    name: `p${i}`,
+    password: `correct horse ${i}`,
+  }))
+  await broker.restart()
 
-    /** The broker's CPU time so far, and the longest time that its event loop was blocked since the last call. */
-    const usage = async () => {
-      const text = await (await fetch(`${broker.httpUrl}/metrics`, { headers: { authorization } })).text()
-      const secondsOf = (name: string) => Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(text)![1])
-      return {
-        cpuSec: secondsOf('process_cpu_seconds_total'),
-        holdMs: 1000 * secondsOf('nodejs_eventloop_lag_max_seconds'),
-      }
+  /** The broker's CPU time so far, and the longest time that its event loop was blocked since the last call. */
+  const usage = async () => {
+    const text = await (await fetch(`${broker.httpUrl}/metrics`, { headers: { authorization } })).text()
+    const secondsOf = (name: string) => Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(text)![1])
+    return {
+      cpuSec: secondsOf('process_cpu_seconds_total'),
+      holdMs: 1000 * secondsOf('nodejs_eventloop_lag_max_seconds'),
     }
-    const before = await usage()
-    const startMs = performance.now()
-    const seconds = (done: Promise<unknown>) => done.then(() => (performance.now() - startMs) / 1000)
-    const sockets: Socket[] = []
-    const clients: GomqClient[] = []
-    const [devicesSec, peopleSec] = await Promise.all([
-      seconds(Promise.all(devices.map(async (device) => sockets.push(await comeIn(broker.tcp, device))))),
-      seconds(
-        Promise.all(
-          people.map(async ({ name, password }) => {
-            // Tries again without a limit: a client gives up its first connection after 5 seconds.
-            for (let client: GomqClient | undefined; client === undefined;) {
-              client = await connect(broker.url, { username: name, password }).catch(() => undefined)
-              if (client !== undefined) clients.push(client)
-            }
-          }),
-        ),
+  }
+  const before = await usage()
+  const startMs = performance.now()
+  const seconds = (done: Promise<unknown>) => done.then(() => (performance.now() - startMs) / 1000)
+  const sockets: Socket[] = []
+  const clients: GomqClient[] = []
+  const [devicesSec, peopleSec] = await Promise.all([
+    seconds(Promise.all(devices.map(async (device) => sockets.push(await comeIn(broker.tcp, device))))),
+    seconds(
+      Promise.all(
+        people.map(async ({ name, password }) => {
+          // Tries again without a limit: a client gives up its first connection after 5 seconds.
+          for (let client: GomqClient | undefined; client === undefined;) {
+            client = await connect(broker.url, { username: name, password }).catch(() => undefined)
+            if (client !== undefined) clients.push(client)
+          }
+        }),
       ),
-    ])
-    const { cpuSec, holdMs } = await usage()
-    console.log(
-      `${DEVICES} devices in after ${devicesSec.toFixed(1)} s, ${PEOPLE} people after ${peopleSec.toFixed(1)} s; ` +
-        `CPU of the broker ${(cpuSec - before.cpuSec).toFixed(1)} s, longest hold of its event loop ${holdMs.toFixed(0)} ms`,
-    )
-    for (const socket of sockets) socket.destroy()
-    await Promise.all(clients.map((client) => client.close()))
-    expect([sockets.length, clients.length]).toEqual([DEVICES, PEOPLE])
-    // Only a campaign has the machine to itself.
-    if (!isLong) return
-    expect(devicesSec).toBeLessThan(60)
-    expect(peopleSec).toBeLessThan(60)
-    expect(holdMs).toBeLessThan(1000)
-  },
-  LONG_MS,
-)
+    ),
+  ])
+  const { cpuSec, holdMs } = await usage()
+  console.log(
+    `${DEVICES} devices in after ${devicesSec.toFixed(1)} s, ${PEOPLE} people after ${peopleSec.toFixed(1)} s; ` +
+      `CPU of the broker ${(cpuSec - before.cpuSec).toFixed(1)} s, longest hold of its event loop ${holdMs.toFixed(0)} ms`,
+  )
+  for (const socket of sockets) socket.destroy()
+  await Promise.all(clients.map((client) => client.close()))
+  expect([sockets.length, clients.length]).toEqual([DEVICES, PEOPLE])
+  // Only a campaign has the machine to itself.
+  if (!isLong) return
+  expect(devicesSec).toBeLessThan(60)
+  expect(peopleSec).toBeLessThan(60)
+  expect(holdMs).toBeLessThan(1000)
+})

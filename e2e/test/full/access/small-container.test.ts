@@ -96,7 +96,6 @@ test.for([
   ['in the other order', Object.keys(FILLERS).reverse()],
 ] as const)(
   `with a heap of ${HEAP_MIB} MiB, one team fills each table %s: the broker refuses in time, serves another team, and starts again after kill -9`,
-  { timeout: 900_000 },
   async ([, tables]) => {
     await using broker = await BrokerProcess.start({ nodeArgs: [`--max-old-space-size=${HEAP_MIB}`] })
     expect(broker.stderr).toMatch(/"memoryBytes":268435456,.*"jobsMax":\d+,.*the memory limits these tables/)

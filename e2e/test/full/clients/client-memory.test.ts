@@ -123,7 +123,7 @@ test('a producer that awaits writable() while its broker is away keeps a fractio
   expect(outcomes).toEqual({ TIMEOUT: count })
   expect(grownBytes).toBeLessThan(16 * MIB)
   expect(keptBytes).toBeLessThan(8 * MIB)
-}, 600_000)
+})
 
 test('a producer continues when the publishes that were under way as its broker died have timed out', async () => {
   const { outcomes, grownBytes } = await publishWhileAway('paced', 20, 200, 300)
@@ -139,4 +139,4 @@ test('BUFFER_FULL stops a producer that awaits nothing before large messages fil
   expect(outcomes['BUFFER_FULL']! + outcomes['TIMEOUT']!).toBe(count)
   expect(grownBytes).toBeLessThan(300 * MIB)
   expect(keptBytes).toBeLessThan(16 * MIB)
-}, 600_000)
+})

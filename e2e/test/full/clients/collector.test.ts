@@ -1,14 +1,22 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { connect } from '@gomq/client'
-import { expect, test } from 'vitest'
-import { BrokerProcess } from '../../support/processes/broker-process.js'
+import { expect, onTestFinished, test } from 'vitest'
+import { BROKER_MAIN, BrokerProcess, NODE_FLAGS } from '../../support/processes/broker-process.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
 
-/** The Node.js flags that the broker normally adds by restarting itself, where that is possible. */
-const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {
-  readonly NODE_FLAGS: readonly string[]
-}
+test('a broker that is started without the flags of the collector adds them, and keeps its process id', async () => {
+  const args = ['--data-dir', temporaryDirectory(), '--tcp', '127.0.0.1:0', '--http', '127.0.0.1:0', '--mqtt', 'off']
+  const child = spawn(process.execPath, [BROKER_MAIN, ...args])
+  onTestFinished(() => void child.kill('SIGKILL'))
+  expect(String(await once(child.stdout, 'data'))).toContain('gomq ready')
+  const commandLine = readFileSync(`/proc/${child.pid}/cmdline`, 'utf8').split('\0')
+  expect(commandLine).toEqual([process.execPath, ...NODE_FLAGS, BROKER_MAIN, ...args, ''])
+})
 
 test('a broker with a small heap runs at most one full collection for each 32 MiB that are published', async () => {
-  await using broker = await BrokerProcess.start({ nodeArgs: [...NODE_FLAGS, '--trace-gc', '--trace-gc-nvp'] })
+  await using broker = await BrokerProcess.start({ nodeArgs: ['--trace-gc', '--trace-gc-nvp'] })
   await using mq = await connect(broker.url)
   const values = Array.from({ length: 4096 }, () => new Uint8Array(1024))
   const portions = 48

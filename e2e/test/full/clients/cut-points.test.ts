@@ -112,7 +112,6 @@ test.each([
     expect(audit, `seed ${seed}`).toMatchObject({ ...NOTHING_WRONG, stored: load.count })
     expect(delivered, `seed ${seed}`).toEqual(ONCE_IN_ORDER)
   },
-  3_600_000,
 )
 
 /** Numbered QoS 2 messages to several topics, so that several batches are in flight at the same time. */

@@ -122,7 +122,7 @@ test(`over ${ROUNDS} forced reconnects consumers continue, and every promise tha
   for (const kind of ['publish', 'ack', 'writable', 'subscribe', 'caughtUp', 'unsubscribe', 'reply', 'close'])
     expect(promises.failed(kind), `${kind}, seed ${seed}`).toEqual([])
   expect(reconnects).toBeGreaterThanOrEqual(ROUNDS)
-}, 1_800_000)
+})
 
 /** All promises that a client has returned, by the method that returned them. */
 class Promises {

@@ -64,4 +64,4 @@ test(`with a heap of ${HEAP_MIB} MiB and publishers much faster than the consume
   expect(received).toBe(each * PUBLISHERS)
   expect(behind, 'the consumer was slower').toBeGreaterThan(0)
   expect(await broker.stop()).toBe(0)
-}, 1_200_000)
+})

@@ -105,7 +105,7 @@ test(`a client id that is taken over ${TAKE_OVERS} times has one session; the ol
   )
   expect([...wills.values].sort(), `seed ${seed}`).toEqual(expected.sort())
   expect((await sessions(broker)).items).toMatchObject([{ clientId: CLIENT_ID, connected: false, hasWill: false }])
-}, 1_800_000)
+})
 
 /** The code of the error that ended the client; undefined if the client is connected. */
 async function lossOf(mq: GomqClient): Promise<string | undefined> {

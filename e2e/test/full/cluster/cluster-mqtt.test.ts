@@ -41,7 +41,7 @@ test('QoS 2 messages that MQTT clients exchange through a member arrive once and
   )
   expect(await readAll(cluster.urls, CountedFlow.filter), 'stored').toEqual(published)
   expect(received).toEqual(published)
-}, 600_000)
+})
 
 test('a client that a follower has forwarded has its address and protocol in the history, and can be disconnected', async () => {
   await using cluster = await ClusterProcesses.start({ args: ['--mqtt', '127.0.0.1:0'] })

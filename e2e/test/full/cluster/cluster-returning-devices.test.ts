@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net'
 import type { MqttClient } from 'mqtt'
 import { expect, test } from 'vitest'
-import { isLong, LONG_MS, rounds } from '../../support/campaign.js'
+import { isLong, rounds } from '../../support/campaign.js'
 import { CertificateAuthority } from '../../support/clients/certificates.js'
 import { connectMqtt } from '../../support/clients/mqtt-client.js'
 import type { BrokerProcess } from '../../support/processes/broker-process.js'
@@ -50,38 +50,34 @@ function busySenders(brokers: readonly BrokerProcess[]): Promise<MqttClient[]> {
   return Promise.all(Array.from({ length: SENDERS }, start))
 }
 
-test(
-  'while leaders are killed beside busy senders, every new client gets its first answer',
-  async () => {
-    await using cluster = await ClusterProcesses.start({ args: ARGS })
-    const kills = rounds(100, 2)
-    let [clients, slowestMs] = [0, 0]
-    for (let kill = 0; kill < kills; kill++) {
-      const leader = await cluster.leader()
-      const others = cluster.others(leader)
-      const senders = await busySenders(others)
-      const wave = async () => {
-        const beganMs = performance.now()
-        const devices = await letIn(16, others)
-        slowestMs = Math.max(slowestMs, performance.now() - beganMs)
-        clients += devices.length
-        for (const device of devices) device.destroy()
-        expect(devices.length, `round ${kill}`).toBe(16)
-      }
-      await wave()
-      await leader.kill()
-      // The first wave waits for the election. The others meet the senders, which have returned.
-      for (let i = 0; i < 4; i++) await wave()
-      await until('the senders are back', async () => senders.every(({ connected }) => connected))
-      for (const sender of senders) sender.end(true)
-      for (const { stderr } of cluster.brokers) expect(stderr).not.toContain('no complete CONNECT')
-      await leader.restart()
-      await cluster.settled()
+test('while leaders are killed beside busy senders, every new client gets its first answer', async () => {
+  await using cluster = await ClusterProcesses.start({ args: ARGS })
+  const kills = rounds(100, 2)
+  let [clients, slowestMs] = [0, 0]
+  for (let kill = 0; kill < kills; kill++) {
+    const leader = await cluster.leader()
+    const others = cluster.others(leader)
+    const senders = await busySenders(others)
+    const wave = async () => {
+      const beganMs = performance.now()
+      const devices = await letIn(16, others)
+      slowestMs = Math.max(slowestMs, performance.now() - beganMs)
+      clients += devices.length
+      for (const device of devices) device.destroy()
+      expect(devices.length, `round ${kill}`).toBe(16)
     }
-    console.log(`${kills} leaders killed, ${clients} clients answered, the slowest in ${Math.round(slowestMs)} ms`)
-  },
-  LONG_MS,
-)
+    await wave()
+    await leader.kill()
+    // The first wave waits for the election. The others meet the senders, which have returned.
+    for (let i = 0; i < 4; i++) await wave()
+    await until('the senders are back', async () => senders.every(({ connected }) => connected))
+    for (const sender of senders) sender.end(true)
+    for (const { stderr } of cluster.brokers) expect(stderr).not.toContain('no complete CONNECT')
+    await leader.restart()
+    await cluster.settled()
+  }
+  console.log(`${kills} leaders killed, ${clients} clients answered, the slowest in ${Math.round(slowestMs)} ms`)
+})
 
 test.each([
   ['idle', false, false],
@@ -110,5 +106,4 @@ test.each([
     console.log(`${kind}: ${devices.length} of ${DEVICES} devices got in, in ${tookMs} ms`)
     expect(devices.length, others.map(({ stderr }) => stderr.slice(-2_000)).join('\n')).toBe(DEVICES)
   },
-  LONG_MS,
 )

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqError } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { LONG_MS, rounds, seed } from '../../support/campaign.js'
+import { rounds, seed } from '../../support/campaign.js'
 import { addUser, authorizationOf, ROOT } from '../../support/clients/users.js'
 import type { BrokerProcess } from '../../support/processes/broker-process.js'
 import { type ClusterAnswer, ClusterProcesses } from '../../support/processes/cluster-processes.js'
@@ -71,55 +71,47 @@ async function change(broker: BrokerProcess, name: string, known: Known, random:
   }
 }
 
-test(
-  'a user change that was acknowledged survives kill -9 of the leader',
-  async () => {
-    const random = new SeededRandom(seed)
-    await using cluster = await ClusterProcesses.start()
-    await addUser((await cluster.leader()).httpUrl, { ...ROOT, administer: ['#'] })
-    const users = Array.from({ length: USERS }, (): Known => ({ possible: [GONE], password: undefined }))
-    for (let round = 0; round < rounds(20); round++) {
-      const isSettled = ({ brokers }: ClusterAnswer) => brokers.every(({ isInSync }) => isInSync)
-      const { leaderId } = await answerOf<ClusterAnswer>(cluster.brokers, '/v1/cluster', isSettled)
-      const leader = cluster.brokers[Number(leaderId!.slice(1)) - 1]!
-      const others = cluster.others(leader)
-      let isKilled = false
-      const changing = Promise.all(
-        users.map(async (known, i) => {
-          // Makes one more change after the kill, for the next leader.
-          for (let isLast = false; !isLast;) {
-            isLast = isKilled
-            await change(others[i % 2]!, `u${i}`, known, random)
-          }
-        }),
-      )
-      await delay(300 + random.below(500))
-      await leader.kill()
-      isKilled = true
-      await changing
-
-      const { items } = await answerOf<{ items: { name: string; publish: string[] }[] }>(
-        others,
-        '/v1/users',
-        () => true,
-      )
-      for (const [i, { possible, password }] of users.entries()) {
-        const topic = items.find(({ name }) => name === `u${i}`)?.publish[0] ?? GONE
-        expect(possible, `u${i} in round ${round} of seed ${seed}`).toContain(topic)
-        users[i]!.possible = [topic]
-        if (password === undefined) continue
-        const login = { username: `u${i}`, password }
-        const urls = others.map(({ url }) => url)
-        if (topic === GONE) await expect(connect(urls, login)).rejects.toMatchObject({ code: 'AUTH_FAILED' })
-        else {
-          await using client = await connect(urls, login)
-          await client.publish(topic, 'm', { qos: 1 })
-          const refusal = client.publish('other', 'm', { qos: 1 }).catch(({ code }: GomqError) => code)
-          expect(await refusal).toBe('NOT_AUTHORIZED')
+test('a user change that was acknowledged survives kill -9 of the leader', async () => {
+  const random = new SeededRandom(seed)
+  await using cluster = await ClusterProcesses.start()
+  await addUser((await cluster.leader()).httpUrl, { ...ROOT, administer: ['#'] })
+  const users = Array.from({ length: USERS }, (): Known => ({ possible: [GONE], password: undefined }))
+  for (let round = 0; round < rounds(20); round++) {
+    const isSettled = ({ brokers }: ClusterAnswer) => brokers.every(({ isInSync }) => isInSync)
+    const { leaderId } = await answerOf<ClusterAnswer>(cluster.brokers, '/v1/cluster', isSettled)
+    const leader = cluster.brokers[Number(leaderId!.slice(1)) - 1]!
+    const others = cluster.others(leader)
+    let isKilled = false
+    const changing = Promise.all(
+      users.map(async (known, i) => {
+        // Makes one more change after the kill, for the next leader.
+        for (let isLast = false; !isLast;) {
+          isLast = isKilled
+          await change(others[i % 2]!, `u${i}`, known, random)
         }
+      }),
+    )
+    await delay(300 + random.below(500))
+    await leader.kill()
+    isKilled = true
+    await changing
+
+    const { items } = await answerOf<{ items: { name: string; publish: string[] }[] }>(others, '/v1/users', () => true)
+    for (const [i, { possible, password }] of users.entries()) {
+      const topic = items.find(({ name }) => name === `u${i}`)?.publish[0] ?? GONE
+      expect(possible, `u${i} in round ${round} of seed ${seed}`).toContain(topic)
+      users[i]!.possible = [topic]
+      if (password === undefined) continue
+      const login = { username: `u${i}`, password }
+      const urls = others.map(({ url }) => url)
+      if (topic === GONE) await expect(connect(urls, login)).rejects.toMatchObject({ code: 'AUTH_FAILED' })
+      else {
+        await using client = await connect(urls, login)
+        await client.publish(topic, 'm', { qos: 1 })
+        const refusal = client.publish('other', 'm', { qos: 1 }).catch(({ code }: GomqError) => code)
+        expect(await refusal).toBe('NOT_AUTHORIZED')
       }
-      await leader.restart()
     }
-  },
-  LONG_MS,
-)
+    await leader.restart()
+  }
+})

@@ -54,7 +54,7 @@ beforeAll(async () => {
   await Promise.all(acks)
   for (const name of ['failed', 'failed-tenants']) await work(mq, name, COUNT, { failsEvery: 3 })
   return () => rmSync(filled, { recursive: true, force: true })
-}, 120_000)
+})
 
 interface Reader {
   readonly name: string

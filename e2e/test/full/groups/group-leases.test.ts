@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type WorkerOptions } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { isLong, LONG_MS, rounds, seed } from '../../support/campaign.js'
+import { isLong, rounds, seed } from '../../support/campaign.js'
 import { type Job, JobCrew } from '../../support/loads/job-crew.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { ClusterProcesses } from '../../support/processes/cluster-processes.js'
@@ -93,10 +93,9 @@ test.each(SITES)(
       else crew.closeOldest()
       await crew.add('jobs', settingsOf(round))
     }
-    await until('all jobs are done', async () => crew.ended.size >= JOBS, LONG_MS)
+    await until('all jobs are done', async () => crew.ended.size >= JOBS)
     await crew.close()
     expect(crew.faults(), `seed ${seed}`).toEqual([])
     expect(await groupAt(await site.serving())).toMatchObject({ lag: 0, inWork: 0, waiting: 0, dead: 0 })
   },
-  LONG_MS,
 )

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { isLong, LONG_MS, rounds, seed } from '../../support/campaign.js'
+import { isLong, rounds, seed } from '../../support/campaign.js'
 import { playRound, ROUNDS_FOR_ALL_STEPS } from '../../support/group-model/round.js'
 
 // Real workers and a real broker suffer faults (steps.ts) and write one history. A plain model reads the history
@@ -15,7 +15,7 @@ const AT_ONCE = 4
 /** A campaign ends early after so many reports. */
 const REPORTS_MAX = 30
 
-test('a group keeps its rules over deployments, redrives, lost answers and crashes', { timeout: LONG_MS }, async () => {
+test('a group keeps its rules over deployments, redrives, lost answers and crashes', async () => {
   const endMs = Date.now() + CAMPAIGN_MS
   const titles: string[] = []
   let played = 0

@@ -97,4 +97,4 @@ test('many messages can wait for a retry over a restart, and those that are due 
       `${DUE} due within a second: ${lateMs[DUE >> 1]!.toFixed(0)} ms late (median), ${lateMs.at(-1)!.toFixed(0)} ms at most, ` +
       `event loop held for ${broker.heldMs.toFixed(1)} ms at most`,
   )
-}, 1_800_000)
+})

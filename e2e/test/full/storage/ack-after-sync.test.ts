@@ -52,4 +52,4 @@ test(`each of ${ACKS} PUBACKs leaves after the sync of its batch, and in a new s
   expect(violations).toEqual([])
   expect(acks).toBeGreaterThanOrEqual(0.95 * ACKS)
   expect(segmentsMade).toBeGreaterThan(1)
-}, 1_800_000)
+})

@@ -12,7 +12,7 @@ const CASES = [
   { what: 'delivers all of them, even if no policy removes them afterwards', isRemoved: false },
 ]
 
-test.for(CASES)('a disk that is full of delayed jobs $what', { timeout: 300_000 }, async ({ isRemoved }, context) => {
+test.for(CASES)('a disk that is full of delayed jobs $what', async ({ isRemoved }, context) => {
   const mounted = SmallDisk.mount(32)
   using disk = typeof mounted === 'string' ? context.skip(mounted) : mounted
   await using broker = await BrokerProcess.start({

@@ -45,7 +45,6 @@ const CASES = [
 
 test.for(CASES)(
   'a disk that $what loses and doubles no result of a transaction and no MQTT message of QoS 2',
-  { timeout: 300_000 },
   async ({ reserve, isKilled }, context) => {
     const mounted = SmallDisk.mount(DISK_MIB)
     using disk = typeof mounted === 'string' ? context.skip(mounted) : mounted

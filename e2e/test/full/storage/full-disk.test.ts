@@ -22,7 +22,6 @@ test.for([
   { reserve: '0', what: 'without a reserve all writes wait' },
 ])(
   'on a full disk reads work, and $what; with free space the broker continues without a restart, and no acknowledged message is lost',
-  { timeout: 600_000 },
   async ({ reserve }, context) => {
     using disk = mountOrSkip(context)
     await using broker = await BrokerProcess.start({

@@ -215,7 +215,7 @@ test(`after kill -9 at ${ROUNDS} moments of appends, cleaning, snapshots, rolls 
   expect(left[1]).toBeLessThan(keyed.acked)
   expect(left[2]).toBeLessThan(jobs.published)
   expect(left[3]).toBeLessThan(ledger.count('acked'))
-}, 3_600_000)
+})
 
 /** The last message that the consumers get. */
 const LAST = 'last:0'

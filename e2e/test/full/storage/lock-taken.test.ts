@@ -54,4 +54,4 @@ test('a suspended broker whose directory another one has taken acknowledges noth
       Array.from({ length: MESSAGES }, (_, i) => `of the next ${i}`),
     )
   }
-}, 600_000)
+})

@@ -116,5 +116,5 @@ for (const kind of ['an old copy', 'a new volume'] as const) {
     const left = []
     for await (const message of again) left.push(message.text)
     expect(left).toEqual([])
-  }, 120_000)
+  })
 }

@@ -68,7 +68,7 @@ test('after EIO on the nth sync, n up to 50, the broker acknowledges nothing mor
       `${totals.acks} PUBACKs traced, none of them after the failed sync or without a sync`,
   )
   expect(totals.acks, 'runs without acks prove nothing').toBeGreaterThan(FAULTS.length)
-}, 1_800_000)
+})
 
 function within<T>(promise: Promise<T>): Promise<T> {
   const late = new Promise<never>((_, reject) =>

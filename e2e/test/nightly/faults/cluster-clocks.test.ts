@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { LONG_MS, rounds } from '../../support/campaign.js'
+import { rounds } from '../../support/campaign.js'
 import { readAll } from '../../support/clients/read-all.js'
 import { FrameProxy } from '../../support/faults/frame-proxy.js'
 import { type Surviving, survive } from '../../support/loads/survival.js'
@@ -28,87 +28,71 @@ process.on('SIGUSR2', () => { jumpMs = jumpMs > 0 ? -${HOUR_MS} : ${HOUR_MS} })`
 skipWithoutEtcd()
 
 describe('brokers that stand still', () => {
-  test(
-    'a leader that is suspended for longer than its lease acknowledges nothing afterwards',
-    async () => {
-      await survive('F8 SIGSTOP of the leader for 12 s', { qos: 2 }, async (surviving) => {
-        for (let round = 0; round < rounds(50); round++)
-          await sleepAndAckNothing(surviving, {
-            forMs: 12_000,
-            begin: (leader) => void process.kill(leader.pid, 'SIGSTOP'),
-            end: (leader) => void process.kill(leader.pid, 'SIGCONT'),
-          })
-      })
-    },
-    LONG_MS,
-  )
+  test('a leader that is suspended for longer than its lease acknowledges nothing afterwards', async () => {
+    await survive('F8 SIGSTOP of the leader for 12 s', { qos: 2 }, async (surviving) => {
+      for (let round = 0; round < rounds(50); round++)
+        await sleepAndAckNothing(surviving, {
+          forMs: 12_000,
+          begin: (leader) => void process.kill(leader.pid, 'SIGSTOP'),
+          end: (leader) => void process.kill(leader.pid, 'SIGCONT'),
+        })
+    })
+  })
 
-  test(
-    'a leader whose event loop is blocked for longer than its lease acknowledges nothing afterwards',
-    async () => {
-      const cluster = { nodeArgs: imported(BLOCKED_LOOP) }
-      await survive('F9 blocked loop of the leader for 8 s', { qos: 2, cluster }, async (surviving) => {
-        for (let round = 0; round < rounds(10); round++)
-          await sleepAndAckNothing(surviving, {
-            // Ends a little before the loop is free again.
-            forMs: BLOCKED_MS - 300,
-            begin: (leader) => void process.kill(leader.pid, 'SIGUSR2'),
-            end: () => undefined,
-          })
-      })
-    },
-    LONG_MS,
-  )
+  test('a leader whose event loop is blocked for longer than its lease acknowledges nothing afterwards', async () => {
+    const cluster = { nodeArgs: imported(BLOCKED_LOOP) }
+    await survive('F9 blocked loop of the leader for 8 s', { qos: 2, cluster }, async (surviving) => {
+      for (let round = 0; round < rounds(10); round++)
+        await sleepAndAckNothing(surviving, {
+          // Ends a little before the loop is free again.
+          forMs: BLOCKED_MS - 300,
+          begin: (leader) => void process.kill(leader.pid, 'SIGUSR2'),
+          end: () => undefined,
+        })
+    })
+  })
 })
 
 describe('brokers with wrong clocks', () => {
-  test(
-    'wall clocks that jump by an hour and run a tenth too fast cause no election, and no message expires early',
-    async () => {
-      const cluster = { nodeArgs: imported(BAD_CLOCK) }
-      await survive('F24 wall clock', { qos: 2, cluster }, async ({ cluster, gaps, note }) => {
-        const { epoch } = await cluster.settled()
-        await using mq = await connect(cluster.urls)
-        let longestMs = 0
-        for (let round = 0; round < rounds(10, 2); round++) {
-          await mq.publish(`lives/${round}`, 'ten minutes', { ttlMs: HOUR_MS / 6 })
-          for (const broker of cluster.brokers) {
-            const startedMs = performance.now()
-            process.kill(broker.pid, 'SIGUSR2')
-            await gaps.nextAck()
-            longestMs = Math.max(longestMs, performance.now() - startedMs)
-            await delay(500)
-          }
-          await delay(2_000)
-          expect((await cluster.settled()).epoch, 'no election').toBe(epoch)
+  test('wall clocks that jump by an hour and run a tenth too fast cause no election, and no message expires early', async () => {
+    const cluster = { nodeArgs: imported(BAD_CLOCK) }
+    await survive('F24 wall clock', { qos: 2, cluster }, async ({ cluster, gaps, note }) => {
+      const { epoch } = await cluster.settled()
+      await using mq = await connect(cluster.urls)
+      let longestMs = 0
+      for (let round = 0; round < rounds(10, 2); round++) {
+        await mq.publish(`lives/${round}`, 'ten minutes', { ttlMs: HOUR_MS / 6 })
+        for (const broker of cluster.brokers) {
+          const startedMs = performance.now()
+          process.kill(broker.pid, 'SIGUSR2')
+          await gaps.nextAck()
+          longestMs = Math.max(longestMs, performance.now() - startedMs)
+          await delay(500)
         }
-        const alive = await readAll(cluster.urls, 'lives/#')
-        note(`${3 * rounds(10, 2)} jumps, 0 elections, longest wait for an ack ${Math.round(longestMs)} ms`)
-        expect(alive).toHaveLength(rounds(10, 2))
-      })
-    },
-    LONG_MS,
-  )
+        await delay(2_000)
+        expect((await cluster.settled()).epoch, 'no election').toBe(epoch)
+      }
+      const alive = await readAll(cluster.urls, 'lives/#')
+      note(`${3 * rounds(10, 2)} jumps, 0 elections, longest wait for an ack ${Math.round(longestMs)} ms`)
+      expect(alive).toHaveLength(rounds(10, 2))
+    })
+  })
 
-  test(
-    'a broker can come back with another monotonic clock',
-    async () => {
-      await survive('F24 monotonic clock', { qos: 2 }, async ({ cluster, gaps, note }) => {
-        let days = 0
-        for (let round = 0; round < rounds(4); round++) {
-          for (const broker of cluster.brokers) {
-            days = (days + 7) % 30
-            const under = ['unshare', '--time', '--fork', '--kill-child', '--monotonic', String(days * 86_400)]
-            await gaps.across(() => broker.kill())
-            await broker.restart({ under })
-            await cluster.settled()
-          }
+  test('a broker can come back with another monotonic clock', async () => {
+    await survive('F24 monotonic clock', { qos: 2 }, async ({ cluster, gaps, note }) => {
+      let days = 0
+      for (let round = 0; round < rounds(4); round++) {
+        for (const broker of cluster.brokers) {
+          days = (days + 7) % 30
+          const under = ['unshare', '--time', '--fork', '--kill-child', '--monotonic', String(days * 86_400)]
+          await gaps.across(() => broker.kill())
+          await broker.restart({ under })
+          await cluster.settled()
         }
-        note(`${3 * rounds(4)} brokers came back with a clock of their own`)
-      })
-    },
-    LONG_MS,
-  )
+      }
+      note(`${3 * rounds(4)} brokers came back with a clock of their own`)
+    })
+  })
 })
 
 /** Flags of Node.js that run this module first. */

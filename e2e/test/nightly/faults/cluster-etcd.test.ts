@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { describe, expect, test } from 'vitest'
 import { compareLogs } from '../../support/audits/member-logs.js'
-import { LONG_MS, rounds } from '../../support/campaign.js'
+import { rounds } from '../../support/campaign.js'
 import { expectAcksWithoutEtcd } from '../../support/faults/etcd-outage.js'
 import { survive } from '../../support/loads/survival.js'
 import { ClusterProcesses } from '../../support/processes/cluster-processes.js'
@@ -24,61 +24,52 @@ describe('a cluster without etcd', () => {
         }
       })
     },
-    LONG_MS,
   )
 
-  test(
-    'goes on acknowledging, also when etcd is back: two of three etcd members gone for 30 s',
-    async () => {
-      const options = { qos: 2, cluster: { etcdMembers: 3 } } as const
-      await survive('F15 etcd without a quorum for 30 s', options, async ({ cluster, gaps }) => {
-        for (let round = 0; round < rounds(5); round++) {
-          const gone = cluster.etcds.filter((_, i) => i !== round % 3)
-          await expectAcksWithoutEtcd(cluster, () => Promise.all(gone.map((etcd) => etcd.kill())), 30_000)
-          await gaps.across(() => Promise.all(gone.map((etcd) => etcd.start())).then(() => undefined))
-          await cluster.settled()
-        }
-      })
-    },
-    LONG_MS,
-  )
+  test('goes on acknowledging, also when etcd is back: two of three etcd members gone for 30 s', async () => {
+    const options = { qos: 2, cluster: { etcdMembers: 3 } } as const
+    await survive('F15 etcd without a quorum for 30 s', options, async ({ cluster, gaps }) => {
+      for (let round = 0; round < rounds(5); round++) {
+        const gone = cluster.etcds.filter((_, i) => i !== round % 3)
+        await expectAcksWithoutEtcd(cluster, () => Promise.all(gone.map((etcd) => etcd.kill())), 30_000)
+        await gaps.across(() => Promise.all(gone.map((etcd) => etcd.start())).then(() => undefined))
+        await cluster.settled()
+      }
+    })
+  })
 })
 
 describe('a cluster that loses answers of etcd', () => {
-  test(
-    'loses no message when the answer to an election or to a change of the in-sync set is lost',
-    async () => {
-      const isElection = (chunk: Buffer) =>
-        chunk.includes('/leader') && chunk.includes('"addresses"') && chunk.includes('/isr')
-      const isChange = (chunk: Buffer) => chunk.includes('"members"') && !chunk.includes('"addresses"')
-      await survive('F16 lost replies', { qos: 2, hasNetwork: true }, async ({ cluster, network, gaps, note }) => {
-        for (let round = 0; round < rounds(200, 2); round++) {
-          const leader = await cluster.leader()
-          const others = cluster.others(leader)
-          let isLost = false
-          const lost = Promise.race(
-            round % 2 === 0
-              ? others.map((broker) => network.toEtcd(broker).loseReplyTo(isElection))
-              : [network.toEtcd(leader).loseReplyTo(isChange)],
-          ).then(() => (isLost = true))
-          const startedMs = performance.now()
-          if (round % 2 === 0) {
-            await gaps.across(() => leader.kill())
-            await leader.restart()
-          } else {
-            await gaps.across(() => others[0]!.kill())
-            await Promise.race([lost, delay(10_000)])
-            await others[0]!.restart()
-          }
-          note(
-            `${round % 2 === 0 ? 'election' : 'in-sync'} ${isLost ? 'lost' : 'NOT LOST'}, ${Math.round(performance.now() - startedMs)} ms`,
-          )
-          await cluster.settled()
+  test('loses no message when the answer to an election or to a change of the in-sync set is lost', async () => {
+    const isElection = (chunk: Buffer) =>
+      chunk.includes('/leader') && chunk.includes('"addresses"') && chunk.includes('/isr')
+    const isChange = (chunk: Buffer) => chunk.includes('"members"') && !chunk.includes('"addresses"')
+    await survive('F16 lost replies', { qos: 2, hasNetwork: true }, async ({ cluster, network, gaps, note }) => {
+      for (let round = 0; round < rounds(200, 2); round++) {
+        const leader = await cluster.leader()
+        const others = cluster.others(leader)
+        let isLost = false
+        const lost = Promise.race(
+          round % 2 === 0
+            ? others.map((broker) => network.toEtcd(broker).loseReplyTo(isElection))
+            : [network.toEtcd(leader).loseReplyTo(isChange)],
+        ).then(() => (isLost = true))
+        const startedMs = performance.now()
+        if (round % 2 === 0) {
+          await gaps.across(() => leader.kill())
+          await leader.restart()
+        } else {
+          await gaps.across(() => others[0]!.kill())
+          await Promise.race([lost, delay(10_000)])
+          await others[0]!.restart()
         }
-      })
-    },
-    LONG_MS,
-  )
+        note(
+          `${round % 2 === 0 ? 'election' : 'in-sync'} ${isLost ? 'lost' : 'NOT LOST'}, ${Math.round(performance.now() - startedMs)} ms`,
+        )
+        await cluster.settled()
+      }
+    })
+  })
 })
 
 describe('a cluster whose etcd has lost its data', () => {
@@ -122,6 +113,5 @@ describe('a cluster whose etcd has lost its data', () => {
         expect(logs.difference).toBeUndefined()
       }
     },
-    LONG_MS,
   )
 })

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { putPolicy } from '../../support/audits/cleaning-report.js'
-import { isLong, LONG_MS, seed } from '../../support/campaign.js'
+import { isLong, seed } from '../../support/campaign.js'
 import { FaultProxy } from '../../support/faults/fault-proxy.js'
 import {
   etcdFaults,
@@ -31,7 +31,6 @@ const [TURN_MS, FAULT_MS] = isLong ? [60_000, 40_000] : [3_000, 1_500]
  */
 const STUCK_MS = isLong ? 10_000 : 60_000
 const MEASURED_MS = 10_000
-const TIMEOUT_MS = isLong ? MINUTES * TURN_MS + LONG_MS : 600_000
 /** Filling the disk takes time, so the short run has a smaller one. */
 const DISK_MIB = isLong ? 1024 : 256
 const PRODUCERS = 3
@@ -39,46 +38,38 @@ const PRODUCERS = 3
 const RATE = 3_000
 const ARGS = ['--segment-bytes', '16MiB', '--clean-interval-ms', '2000']
 
-test(
-  'under load, while machine faults begin and end one after the other, a broker loses, doubles and reorders no message, and all clients continue',
-  async () => {
-    const there = SmallDisk.mount(DISK_MIB)
-    using disk = typeof there === 'string' ? undefined : there
-    await using broker = await BrokerProcess.start({
-      nodeArgs: jumpingClock,
-      args: ARGS,
-      ...(disk !== undefined && { dataDirectory: join(disk.path, 'data') }),
-    })
-    await using link = await FaultProxy.start(broker.tcp)
-    await endure(
-      'one broker',
-      [broker],
-      [`gomq://${link.address}`],
-      [...machineFaults(broker, disk), ...linkFaults(link)],
-    )
-    expect(await broker.stop()).toBe(0)
-  },
-  TIMEOUT_MS,
-)
+test('under load, while machine faults begin and end one after the other, a broker loses, doubles and reorders no message, and all clients continue', async () => {
+  const there = SmallDisk.mount(DISK_MIB)
+  using disk = typeof there === 'string' ? undefined : there
+  await using broker = await BrokerProcess.start({
+    nodeArgs: jumpingClock,
+    args: ARGS,
+    ...(disk !== undefined && { dataDirectory: join(disk.path, 'data') }),
+  })
+  await using link = await FaultProxy.start(broker.tcp)
+  await endure(
+    'one broker',
+    [broker],
+    [`gomq://${link.address}`],
+    [...machineFaults(broker, disk), ...linkFaults(link)],
+  )
+  expect(await broker.stop()).toBe(0)
+})
 
-test(
-  'the same holds for three brokers and their etcd',
-  async (context) => {
-    if (etcdMissing !== undefined) context.skip(etcdMissing)
-    using first = mounted(context)
-    using second = mounted(context)
-    using third = mounted(context)
-    const disks = [first, second, third]
-    const dataDirectories = disks.map(({ path }) => join(path, 'data'))
-    await using cluster = await ClusterProcesses.start({ args: ARGS, nodeArgs: jumpingClock, dataDirectories })
-    const faults = cluster.brokers.flatMap((broker, i) =>
-      machineFaults(broker, disks[i]).map((fault) => ({ ...fault, name: `b${i + 1}: ${fault.name}` })),
-    )
-    await endure('three brokers', cluster.brokers, cluster.urls, [...faults, ...etcdFaults(cluster.etcd)])
-    await cluster.settled()
-  },
-  TIMEOUT_MS,
-)
+test('the same holds for three brokers and their etcd', async (context) => {
+  if (etcdMissing !== undefined) context.skip(etcdMissing)
+  using first = mounted(context)
+  using second = mounted(context)
+  using third = mounted(context)
+  const disks = [first, second, third]
+  const dataDirectories = disks.map(({ path }) => join(path, 'data'))
+  await using cluster = await ClusterProcesses.start({ args: ARGS, nodeArgs: jumpingClock, dataDirectories })
+  const faults = cluster.brokers.flatMap((broker, i) =>
+    machineFaults(broker, disks[i]).map((fault) => ({ ...fault, name: `b${i + 1}: ${fault.name}` })),
+  )
+  await endure('three brokers', cluster.brokers, cluster.urls, [...faults, ...etcdFaults(cluster.etcd)])
+  await cluster.settled()
+})
 
 /** Publishes at a steady rate while the faults begin and end. */
 async function endure(

@@ -20,20 +20,16 @@ await mq.close()
 console.log(process.version, JSON.stringify(job.value))
 `
 
-test.each([OLDEST])(
-  'broker, client and gomqctl work on Node.js %s',
-  async (version) => {
-    const node = nodeOfVersion(version)
-    vi.stubEnv('TEST_NODE', node)
-    await using broker = await BrokerProcess.start()
-    const ran = await finish(node, ['--input-type=module', '--eval', PROGRAM, broker.url], fileOf('../../..'))
-    expect(ran).toMatchObject({ code: 0, stderr: '' })
-    expect(ran.stdout).toMatch(new RegExp(`^v${version.replaceAll('.', '\\.')}.* \\{"id":7\\}\n$`))
-    expect(await gomqctlProcess(broker, ['-t', 'jobs', '--json', 'list'])).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining('"jobs"'),
-    })
-    expect(await broker.stop()).toBe(0)
-  },
-  300_000,
-)
+test.each([OLDEST])('broker, client and gomqctl work on Node.js %s', async (version) => {
+  const node = nodeOfVersion(version)
+  vi.stubEnv('TEST_NODE', node)
+  await using broker = await BrokerProcess.start()
+  const ran = await finish(node, ['--input-type=module', '--eval', PROGRAM, broker.url], fileOf('../../..'))
+  expect(ran).toMatchObject({ code: 0, stderr: '' })
+  expect(ran.stdout).toMatch(new RegExp(`^v${version.replaceAll('.', '\\.')}.* \\{"id":7\\}\n$`))
+  expect(await gomqctlProcess(broker, ['-t', 'jobs', '--json', 'list'])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('"jobs"'),
+  })
+  expect(await broker.stop()).toBe(0)
+})

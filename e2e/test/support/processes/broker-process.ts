@@ -9,6 +9,10 @@ import { nodeProgram } from './node-program.js'
 
 /** The broker's program in this repository. */
 export const BROKER_MAIN: string = fileURLToPath(new URL('../../../../apps/broker/bin/gomq.js', import.meta.url))
+/** `npm start` and the image pass these flags too. Without them a broker starts Node.js a second time, to add them. */
+export const { NODE_FLAGS } = (await import(
+  new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href
+)) as { readonly NODE_FLAGS: readonly string[] }
 const READY_WITHIN_MS = 60_000
 /**
  * Windows has no signals between processes. There the test sends a message, and the broker acts as if a signal had
@@ -163,7 +167,9 @@ export class BrokerProcess {
     const listeners = ['--tcp', this.#tcp, '--http', this.#http, '--mqtt', 'off']
     const flags = ['--data-dir', this.dataDirectory, ...listeners, ...args]
     const messages = TAKES_MESSAGES ? ['--import', MESSAGE_TO_SIGNAL] : []
-    const [program, ...rest] = [...under, nodeProgram(), ...messages, ...nodeArgs, main, ...flags]
+    // Another version of Node.js may not know the flags.
+    const node = nodeProgram() === process.execPath ? [process.execPath, ...NODE_FLAGS] : [nodeProgram()]
+    const [program, ...rest] = [...under, ...node, ...messages, ...nodeArgs, main, ...flags]
     const child = spawn(program!, rest, {
       stdio: ['ignore', 'pipe', 'pipe', ...(TAKES_MESSAGES ? (['ipc'] as const) : [])],
       env: { ...process.env, ...OF_TESTS, ...env },

@@ -1,11 +1,6 @@
 import { until } from '../until.js'
 import { BrokerProcess, type BrokerProcessOptions } from './broker-process.js'
 
-/** The Node.js flags that the broker normally adds by restarting itself, where that is possible. */
-const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {
-  readonly NODE_FLAGS: readonly string[]
-}
-
 /**
  * Runs in the broker. Four times a second it prints the longest time that the event loop was blocked, excluding time
  * spent waiting for a core. After SIGUSR2 it collects garbage and prints how much memory is in use.
@@ -42,7 +37,7 @@ export class ProbedBroker {
 
   static async start(options: Pick<BrokerProcessOptions, 'args' | 'nodeArgs'> = {}): Promise<ProbedBroker> {
     const probe = `data:text/javascript,${encodeURIComponent(PROBE)}`
-    const nodeArgs = [...NODE_FLAGS, '--expose-gc', '--import', probe, ...(options.nodeArgs ?? [])]
+    const nodeArgs = ['--expose-gc', '--import', probe, ...(options.nodeArgs ?? [])]
     return new ProbedBroker(await BrokerProcess.start({ ...options, nodeArgs }))
   }
 

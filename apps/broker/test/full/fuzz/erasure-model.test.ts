@@ -19,9 +19,7 @@ const COVERED = [
   ...['erase a key', 'erase offsets', 'go on with an erasure', 'restore a moment', 'go on from a restore', 'crash'],
 ]
 
-test('a restore equals the broker at that moment less what was erased, and no erased byte is left', {
-  timeout: 3_600_000,
-}, async () => {
+test('a restore equals the broker at that moment less what was erased, and no erased byte is left', async () => {
   const counts: Counts = {}
   const failed: number[] = []
   for (const seed of SEEDS) {

@@ -26,9 +26,7 @@ interface Consumer {
   unknown: Set<number>
 }
 
-test(`a durable subscriber gets every matching committed message, in order, and never again after its acknowledgement (${SEEDS} programs)`, {
-  timeout: 3_600_000,
-}, () => {
+test(`a durable subscriber gets every matching committed message, in order, and never again after its acknowledgement (${SEEDS} programs)`, () => {
   eachSeed(SEEDS, runProgram)
 })
 

@@ -242,9 +242,7 @@ class Program {
   }
 }
 
-test(`retention removes exactly the messages below the floors, and every consumer continues (${SEEDS} programs)`, {
-  timeout: 3_600_000,
-}, () => {
+test(`retention removes exactly the messages below the floors, and every consumer continues (${SEEDS} programs)`, () => {
   eachSeed(SEEDS, runProgram)
 })
 

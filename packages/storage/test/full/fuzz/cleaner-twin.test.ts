@@ -33,9 +33,7 @@ const SEGMENT_BYTES = 2500
 const TOPICS = ['a/1', 'a/2', 'b/1', 'b', 'c/x/y']
 const FILTERS = ['#', 'a/#', 'a/+', 'a/1', 'b/#', 'b', '+/1', 'c/+/y']
 
-test(`a cleaner keeps every byte of the records that must stay, and removes the others (${SEEDS.length} programs)`, {
-  timeout: 3_600_000,
-}, async () => {
+test(`a cleaner keeps every byte of the records that must stay, and removes the others (${SEEDS.length} programs)`, async () => {
   const counts: Counts = { turns: 0, dropped: 0, rewritten: 0, gone: 0, holes: 0, floors: 0, tombstones: 0 }
   for (const seed of SEEDS) {
     try {

@@ -29,9 +29,7 @@ async function cleanedLog() {
   return { files: await filesOf(disk), contents }
 }
 
-test(`after any of ${FLIPS} flipped bits in any file the log is refused or repaired, names the damage, and never returns a wrong message or loses its end`, {
-  timeout: 3_600_000,
-}, async () => {
+test(`after any of ${FLIPS} flipped bits in any file the log is refused or repaired, names the damage, and never returns a wrong message or loses its end`, async () => {
   const { files, contents } = await cleanedLog()
   expect([...files.keys()].some((path) => /\.1\.log$/.test(path))).toBe(true)
   const random = new SeededRandom(seedsOf(17)[0])

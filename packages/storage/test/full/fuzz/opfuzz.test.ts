@@ -8,7 +8,6 @@ const LONG = process.env['GOMQ_LONG']
 const PROGRAMS = LONG ? Number(process.env['GOMQ_PROGRAMS'] ?? 20_000) : undefined
 const SEGMENT_PROGRAMS = PROGRAMS ?? 120
 const CLEANING_PROGRAMS = PROGRAMS ?? 100
-const TIMEOUT_MS = 36_000_000
 const FAILURES_MAX = 10
 
 /**
@@ -18,9 +17,7 @@ const FAILURES_MAX = 10
  */
 const FOUND_PROGRAMS: readonly number[] = [31_390, 40_106, 41_307, 41_934, 200_113]
 
-test(`a log on a disk that loses unsynced data keeps everything acknowledged and invents nothing (${SEGMENT_PROGRAMS} programs)`, {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test(`a log on a disk that loses unsynced data keeps everything acknowledged and invents nothing (${SEGMENT_PROGRAMS} programs)`, async () => {
   const counts: Counts = { crashes: 0, insideOperations: 0, truncations: 0, cleanings: 0, advances: 0 }
   const seeds = seedsOf(1, SEGMENT_PROGRAMS, [...FOUND_SEEDS, ...FOUND_CLEANING_SEEDS])
   await runAll(seeds, (seed) => new SegmentProgram(seed, counts).run())
@@ -30,9 +27,7 @@ test(`a log on a disk that loses unsynced data keeps everything acknowledged and
   console.log(`opfuzz: ${seeds.length} programs of the log, ${JSON.stringify(counts)}`)
 })
 
-test(`a log with changing policies, cleanings and snapshots on a disk that fails, fills and crashes keeps its state and all records that must stay (${CLEANING_PROGRAMS} programs)`, {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test(`a log with changing policies, cleanings and snapshots on a disk that fails, fills and crashes keeps its state and all records that must stay (${CLEANING_PROGRAMS} programs)`, async () => {
   const counts: CleaningCounts = {
     crashes: 0,
     kills: 0,

@@ -21,9 +21,7 @@ interface Counts {
   cleanings: number
 }
 
-test(`two logs that crash at any moment always become equal again (${SEEDS.length} programs)`, {
-  timeout: 3_600_000,
-}, async () => {
+test(`two logs that crash at any moment always become equal again (${SEEDS.length} programs)`, async () => {
   const counts: Counts = { crashes: 0, pieces: 0, resets: 0, takeovers: 0, cleanings: 0 }
   for (const seed of SEEDS) {
     try {

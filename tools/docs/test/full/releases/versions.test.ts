@@ -124,4 +124,4 @@ test('minor changes of peers are no major ones of other packages, and a pin foll
   const { version } = after('packages/client/package.json')
   expect(version).not.toBe(versions.get('@gomq/client'))
   expect(after('packages/postgres/package.json').peerDependencies).toEqual({ '@gomq/client': version })
-}, 60_000)
+})

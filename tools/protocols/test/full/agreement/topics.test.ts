@@ -44,26 +44,21 @@ const CHECKS_OF_FILTERS: Readonly<Record<string, (filter: string) => unknown>> =
 test.each([
   ['names', validateTopicName, CHECKS_OF_NAMES],
   ['filters', validateTopicFilter, CHECKS_OF_FILTERS],
-])(
-  `all interfaces agree on topic %s, of ${STRINGS} strings (GOMQ_SEED=${SEED})`,
-  (kind, native, checks) => {
-    const random = new SeededRandom(SEED)
-    let taken = 0
-    for (let i = 0; i < STRINGS; i++) {
-      const text = hostileText(random)
-      const expected = complaintOf(() => native(text))
-      if (expected === undefined) taken++
-      for (const [name, check] of Object.entries(checks)) {
-        const complaint = complaintOf(() => check(text))
-        // For a name, gomqctl first checks whether it is a filter, so the error may also be the one for filters.
-        const isAgreed =
-          kind === 'names' ? (complaint === undefined) === (expected === undefined) : complaint === expected
-        if (!isAgreed)
-          throw new Error(`${name} says of ${JSON.stringify(text)}: ${complaint}; native says: ${expected}`)
-      }
+])(`all interfaces agree on topic %s, of ${STRINGS} strings (GOMQ_SEED=${SEED})`, (kind, native, checks) => {
+  const random = new SeededRandom(SEED)
+  let taken = 0
+  for (let i = 0; i < STRINGS; i++) {
+    const text = hostileText(random)
+    const expected = complaintOf(() => native(text))
+    if (expected === undefined) taken++
+    for (const [name, check] of Object.entries(checks)) {
+      const complaint = complaintOf(() => check(text))
+      // For a name, gomqctl first checks whether it is a filter, so the error may also be the one for filters.
+      const isAgreed =
+        kind === 'names' ? (complaint === undefined) === (expected === undefined) : complaint === expected
+      if (!isAgreed) throw new Error(`${name} says of ${JSON.stringify(text)}: ${complaint}; native says: ${expected}`)
     }
-    expect(taken).toBeGreaterThan(STRINGS / 10)
-    expect(taken).toBeLessThan(STRINGS * 0.9)
-  },
-  600_000,
-)
+  }
+  expect(taken).toBeGreaterThan(STRINGS / 10)
+  expect(taken).toBeLessThan(STRINGS * 0.9)
+})

@@ -42,4 +42,4 @@ test(`HTTP and the native protocol accept the same topic names (seed ${SEED})`, 
       expect({ topic: JSON.stringify(topic), code }).toEqual({ topic: JSON.stringify(topic), code: expected })
   }
   for (let i = 0; i < REQUESTS; i++) await ask(hostileText(random))
-}, 1_200_000)
+})

@@ -23,7 +23,7 @@ test.for([
   [{ dead: { ms: 1 } }, '2 dead jobs', { dead: 1, done: 2 }],
   [{ done: { count: 1 } }, '1 finished job', { dead: 3, done: 1 }],
   [{ done: { ms: 1 } }, '2 finished jobs', { dead: 3, done: 0 }],
-] as const)('keep: %j removes %s', { timeout: 30_000 }, async ([keep, jobs, left]) => {
+] as const)('keep: %j removes %s', async ([keep, jobs, left]) => {
   const { words, read } = await withFinishedJobs()
   const dryRun = () => words('PUT', '/v1/groups?dryRun=true', { name: QUEUE, keep })
   await expect.poll(dryRun).toEqual([`${jobs} of the queue q would be removed`])

@@ -94,7 +94,7 @@ function promiseOf(effect: readonly Consequence[]): ReturnType<typeof difference
   }
 }
 
-test.for(seedsOf(1, 3))('a change does what its dry run has said: GOMQ_SEED=%i', { timeout: 120_000 }, async (seed) => {
+test.for(seedsOf(1, 3))('a change does what its dry run has said: GOMQ_SEED=%i', async (seed) => {
   const [world, random] = [await scene(['--clean-interval-ms', '100']), new SeededRandom(seed)]
   let changed = 0
   for (let round = 0; round < 5; round++) {

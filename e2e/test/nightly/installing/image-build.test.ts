@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, onTestFinished, test } from 'vitest'
-import { copySources } from '../../../../e2e/test/support/installing/copy-sources.js'
-import { environmentOf, instructionsOf, lastStage } from '../../src/dockerfile.js'
+import { environmentOf, instructionsOf, lastStage } from '../../../../tools/docs/src/dockerfile.js'
+import { copySources } from '../../support/installing/copy-sources.js'
 
 const root = new URL('../../../../', import.meta.url)
 const read = (path: string) => readFileSync(new URL(path, root), 'utf8')
@@ -67,4 +67,4 @@ test('the build steps of the image make a broker that needs no other file of the
   broker.kill('SIGTERM')
   expect(await exited).toBe(0)
   expect(await health()).toBe(1)
-}, 1_200_000)
+})
