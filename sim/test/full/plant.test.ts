@@ -31,18 +31,18 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'high-floors': { invariant: /no lost write/, seed: 1, steps: FEW_STEPS },
   'beyond-snapshot': {
     invariant: /the broker goes on|no duplicates|policies stay|no lost write/,
-    seed: 6,
+    seed: 13,
     faults: ['kill', 'crash'],
   },
-  'parted-units': { invariant: /atomic units are whole/, seed: 3, faults: ['crash'] },
+  'parted-units': { invariant: /atomic units are whole/, seed: 5, faults: ['crash'] },
   'shared-file': {
-    ...{ invariant: /the broker goes on|no lost write|one value per offset/, seed: 23 },
+    ...{ invariant: /the broker goes on|no lost write|one value per offset/, seed: 32 },
     ...{ steps: 200, faults: ['sleep'], isGoverned: false },
   },
   'forgotten-failures': { invariant: /every message is done or dead/, seed: 2, steps: FEW_STEPS },
   'heard-too-late': {
     invariant: /a message is done once|done is final/,
-    seed: 11,
+    seed: 17,
     steps: 500,
     faults: ['member-stands-still'],
   },
@@ -61,7 +61,9 @@ it.each(PLANTS)(
     for (let seed = first; seed < first + SEEDS_MAX; seed++) {
       const { violations } = await simulate({ steps: STEPS, ...options, seed, crc32, settle, plant })
       found.push(...violations.map((violation) => violation.invariant))
-      if (found.some((each) => invariant.test(each))) return
+      if (!found.some((each) => invariant.test(each))) continue
+      if (seed !== first) console.log(`${plant}: begin with seed ${seed} to save time`)
+      return
     }
     expect(found).toContainEqual(expect.stringMatching(invariant))
   },
