@@ -48,7 +48,8 @@ async function publish(producer: Awaited<ReturnType<typeof connect>>, count: num
   await Promise.all(acks)
 }
 
-test('a consumer that does not read its messages of QoS 0 delays neither publishers nor other consumers', async () => {
+// How long such a consumer may hold a publisher is tested with a virtual clock, in `backpressure.test.ts`.
+test('beside a consumer that does not read, a publisher of QoS 0 goes on, and another consumer gets every message', async () => {
   await using broker = await BrokerProcess.start()
   await using stuck = await connect(broker.url)
   await stuck.subscribe('feed', { qos: 0, prefetch: { messages: 10 } })
@@ -57,7 +58,12 @@ test('a consumer that does not read its messages of QoS 0 delays neither publish
   await using producer = await connect(broker.url)
   for (let i = 0; i < 1_000; i++) await producer.publish('feed', `${i}`, { qos: 0 })
   await producer.publish('feed', 'last', { qos: 1 })
-  for await (const message of subscription) if (message.text === 'last') break
+  const texts: string[] = []
+  for await (const { text } of subscription) {
+    if (text === 'last') break
+    texts.push(text)
+  }
+  expect(texts).toEqual(Array.from({ length: 1_000 }, (_, i) => `${i}`))
 })
 
 test('the event lag tells a client how far its subscription is behind, and when it has caught up', async () => {
