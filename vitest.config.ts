@@ -76,6 +76,8 @@ const shared = {
   // Files share a process and what they import: loading it again for each takes longer than most tests. So a test
   // restores what it changes globally, and ends what it has started.
   isolate: false,
+  // Tests are too short to win back the time that V8 spends on inlining.
+  execArgv: ['--no-turbo-inlining'],
   ...timeouts(120_000),
   // Less than the test's own timeout, whose error names no cause.
   expect: { poll: { timeout: 100_000 } },
@@ -128,8 +130,6 @@ function hasMemoryDisk(): boolean {
 
 /** For the unit and contract tests of the quick tier, which measure neither speed nor disks. */
 const quickOptions = {
-  // These tests are too short to win back the time that V8 spends on inlining.
-  execArgv: ['--no-turbo-inlining'],
   // A broker in a test spends much of its time waiting for syncs.
   env: hasMemoryDisk() ? { TMPDIR: '/dev/shm' } : {},
 }
