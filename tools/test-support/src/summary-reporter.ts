@@ -1,5 +1,12 @@
 import type { Reporter, TestModule } from 'vitest/node'
-import { type Outcome, slowest, summarize } from './summary.js'
+import { type Comparison, listChanges, type Outcome, slowest, summarize } from './summary.js'
+
+declare module 'vitest' {
+  interface TaskMeta {
+    /** Set by the test that judges a program of `e2e/test/full/scenarios`. */
+    comparison?: Comparison
+  }
+}
 
 const SLOWEST_FILES = 20
 
@@ -8,6 +15,7 @@ export function summaryReporter(isStrict: boolean): Reporter {
   return {
     onTestRunEnd(modules, errors) {
       const { lines, isIncomplete } = summarize(modules.flatMap(outcomesOf), isStrict)
+      lines.unshift(...listChanges(modules.flatMap(comparisonsOf)))
       const files = modules.map((module) => ({ file: module.relativeModuleId, ms: module.diagnostic().duration }))
       if (files.length > SLOWEST_FILES) lines.unshift(...slowest(files, SLOWEST_FILES))
       if (errors.length > 0) lines.push(`FAILED: ${errors.length} errors outside of tests`)
@@ -26,4 +34,9 @@ function outcomesOf(module: TestModule): Outcome[] {
   })
   const hasFailedOutside = module.state() === 'failed' && outcomes.every(({ state }) => state !== 'failed')
   return hasFailedOutside ? [...outcomes, { ...place, state: 'failed' }] : outcomes
+}
+
+function comparisonsOf(module: TestModule): Comparison[] {
+  const tests = [...module.children.allTests()].filter((test) => test.result().state !== 'skipped')
+  return tests.flatMap((test) => test.meta().comparison ?? [])
 }

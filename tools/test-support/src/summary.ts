@@ -34,6 +34,29 @@ export function summarize(outcomes: readonly Outcome[], isStrict: boolean): { li
   return { lines, isIncomplete: mustRun.length > 0 }
 }
 
+/** How a program of `e2e/test/full/scenarios` does on today's code, compared with a release. */
+export interface Comparison {
+  readonly program: string
+  readonly release: string
+  readonly change: (typeof CHANGES)[number]
+  /** What is wrong today, or else what was wrong on the release. */
+  readonly reason: string | undefined
+}
+
+/** A program that is only `right today` has not run on the release. */
+const CHANGES = ['right on both', 'right today', 'wrong on both', 'better', 'worse'] as const
+
+/** One line for each program that is wrong on some version, those that got worse last, and a line that counts all. */
+export function listChanges(comparisons: readonly Comparison[]): string[] {
+  if (comparisons.length === 0) return []
+  const groups = CHANGES.map((change) => ({ change, all: comparisons.filter((each) => each.change === change) }))
+  const lines = groups
+    .filter(({ change }) => !change.startsWith('right'))
+    .flatMap(({ change, all }) => all.map(({ program, reason }) => `${change}: ${program} (${reason?.split('\n')[0]})`))
+  const counts = groups.map(({ change, all }) => `${all.length} ${change}`)
+  return [...lines, `programs against ${comparisons[0]!.release}: ${counts.join(', ')}`]
+}
+
 /** One line for each of the `count` files that took longest, the slowest first. */
 export function slowest(files: readonly { readonly file: string; readonly ms: number }[], count: number): string[] {
   return files

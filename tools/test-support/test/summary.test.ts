@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Outcome, slowest, summarize } from '../src/summary.js'
+import { type Comparison, listChanges, type Outcome, slowest, summarize } from '../src/summary.js'
 
 const passed = (project: string): Outcome => ({ project, file: 'a.test.ts', state: 'passed' })
 const skipped = (reason?: string): Outcome => ({ project: 'e2e', file: 'a.test.ts', state: 'skipped', reason })
@@ -32,4 +32,19 @@ test('a test that a filter leaves out is not reported', () => {
     lines: ['passed: 1 sim tests', 'skipped: nothing'],
     isIncomplete: false,
   })
+})
+
+test('programs that are wrong on some version are listed, and all are counted', () => {
+  const release = '0.13.0'
+  const comparisons: Comparison[] = [
+    { release, program: 'a webhook is sent once', change: 'worse', reason: 'it is dead\nat line 7' },
+    { release, program: 'a mail is sent', change: 'right on both', reason: undefined },
+    { release, program: 'a flow ends', change: 'better', reason: 'it waits' },
+  ]
+  expect(listChanges(comparisons)).toEqual([
+    'better: a flow ends (it waits)',
+    'worse: a webhook is sent once (it is dead)',
+    'programs against 0.13.0: 1 right on both, 0 right today, 0 wrong on both, 1 better, 1 worse',
+  ])
+  expect(listChanges([])).toEqual([])
 })

@@ -1,18 +1,17 @@
 import type { QueueJob } from '@gomq/client'
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { reaches } from '../../support/clients/job-world.js'
-import { start } from '../../support/loads/scenario.js'
+import { program } from '../../support/scenarios/program.js'
 
 const named = (unique: string) => ({ unique, uniqueWhile: 'waiting' }) as const
 
-test('a suspended job that depends on a later job with its name finishes', async () => {
-  const { mq } = await start()
-  const [syncs, helpers, answers] = [mq.queue<string>('syncs'), mq.queue<string>('helpers'), mq.queue('answers')]
+program('a suspended job that depends on a later job with its name finishes', async ({ mq, queue }) => {
+  const [syncs, helpers, answers] = [queue<string>('syncs'), queue<string>('helpers'), queue('answers')]
   const viaHelper = (job: QueueJob, kind: string, value: string, checkpoint = 'last') =>
-    job.suspend({ children: [{ queue: 'helpers', kind, value }], checkpoint, exclusive: false })
+    job.suspend({ children: [{ queue: helpers.name, kind, value }], checkpoint, exclusive: false })
   const viaNamesake = (job: QueueJob, name: string) =>
     job.suspend({
-      children: [{ queue: 'syncs', value: 'plain', ...named(name) }],
+      children: [{ queue: syncs.name, value: 'plain', ...named(name) }],
       checkpoint: 'last',
       exclusive: false,
     })
@@ -54,3 +53,27 @@ test('a suspended job that depends on a later job with its name finishes', async
   const states = () => Promise.all(jobs.map(async (job, i) => `${names[i]}: ${(await job.status()).state}`))
   await expect.poll(states).toEqual(names.map((name) => `${name}: done`))
 })
+
+program(
+  'a job that shares its name while it is suspended lets later jobs run, also after a restart',
+  { ownBroker: {} },
+  async ({ broker, mq }) => {
+    const orders = mq.queue<{ needsApproval?: true }>('orders')
+    orders.work(async (job) => {
+      const children = [{ queue: 'approvals', value: job.id, delayMs: 3_600_000 }]
+      if (job.value.needsApproval) await job.suspend({ children, exclusive: false })
+      return 'sent'
+    })
+    const expectLaterOrdersToRun = async () => {
+      for (const name of ['ann', 'bob']) expect(await (await orders.add({}, named(name))).result()).toBe('sent')
+    }
+
+    await reaches(await orders.add({ needsApproval: true }, named('ann')), { state: 'blocked' })
+    await reaches(await orders.add({ needsApproval: true }, named('bob')), { state: 'blocked' })
+    await expectLaterOrdersToRun()
+    await broker.stop()
+    await broker.restart()
+    await expectLaterOrdersToRun()
+    expect(await orders.counts()).toMatchObject({ blocked: 2, done: 4 })
+  },
+)
