@@ -58,8 +58,8 @@ program('waiting drafts leave capacity for another queue, also after a restart',
   expect(await stage.mq.queue('mails').addAll(backlog(500))).toHaveLength(500)
 })
 
-/** Together the agents write a third of the memory for jobs, and its reserve is a quarter. */
-const [AGENTS, ROUNDS, WORDS] = [40, 14, 4000]
+/** Together the agents write about twice as much as the reserve of the memory holds. */
+const [AGENTS, ROUNDS, WORDS] = [40, 24, 4000]
 /** The shortest wait of a job whose handler was refused for lack of memory. */
 const REFUSED_WAIT_MS = 2000
 

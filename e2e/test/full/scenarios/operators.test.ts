@@ -90,7 +90,7 @@ program('a route that removes the jobs of an undefined tenant removes none of ot
 
 program(
   'an admin page lists jobs although its visitor has chosen no filter',
-  { knownFault: { reason: 'a read refuses a filter that is undefined', shows: 'kind' } },
+  { knownFault: { reason: 'a read refuses a filter that is undefined', shows: 'the filter kind is undefined' } },
   async ({ queue }) => {
     const mails = queue('mails')
     await mails.addAll(backlog(2, { kind: 'welcome' }))

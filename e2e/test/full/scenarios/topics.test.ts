@@ -21,10 +21,10 @@ program(
 type Burst = readonly [messages: number, restMs: number]
 const repeated = (times: number, burst: Burst) => Array<Burst>(times).fill(burst)
 
-/** They take six seconds, which is three times the longest time in the broker's rules for slow subscribers. */
+/** A reader takes six seconds for these: three times the longest time in the broker's rules for slow subscribers. */
 const SLOW_MESSAGES = 300
 
-/** By topic: the reader's prefetch, and what is sent. Each reader begins with 50 messages a second, and falls behind. */
+/** By topic: the reader's prefetch, and what is sent. Each reader falls behind. */
 const FEEDS: Readonly<Record<string, readonly [prefetch: number, bursts: readonly Burst[]]>> = {
   'burst-and-trickle': [1, [[1500, 0], ...repeated(30, [1, 200])]],
   'each-second': [1, repeated(6, [25, 1000])],

@@ -60,13 +60,15 @@ async function run(body: Body, stage: Stage): Promise<Run> {
     await Promise.race([body(stage), tooLong])
     return { isRight: true }
   } catch (error) {
+    // A skip is no outcome, and the summary of the run needs its reason.
+    if ((error as { code?: unknown } | null)?.code === 'VITEST_PENDING') throw error
     return { isRight: false, error: error instanceof Error ? error : new Error(String(error)) }
   } finally {
     clearTimeout(timer)
   }
 }
 
-/** What clients log from now until the test ends, which is not printed. Ordinary workers log each error of a handler. */
+/** What clients log from now until the test ends, which is not printed. Workers log the errors of handlers. */
 function holdLogs(): string[] {
   const lines = collectWarnings()
   const spy = vi.spyOn(console, 'error').mockImplementation((...parts) => void lines.push(format(...parts)))
