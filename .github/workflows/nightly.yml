@@ -1,4 +1,4 @@
-# The third tier of tests: installs, Kubernetes, other runtimes, slow scenarios, and many seeds.
+# The third tier of tests: installs, Kubernetes, other runtimes, long faults, and many seeds.
 name: nightly
 on:
   schedule:
