@@ -3,14 +3,9 @@ import { expect, test } from 'vitest'
 import { PREVIOUS } from '../../../releases/versions.js'
 import { connectMqtt } from '../../support/clients/mqtt-client.js'
 import { BROKER_MAIN, type BrokerProcess } from '../../support/processes/broker-process.js'
-import {
-  ClusterProcesses,
-  inSyncCount,
-  nextLeader,
-  PATIENT,
-  statusOf,
-} from '../../support/processes/cluster-processes.js'
+import { ClusterProcesses, inSyncCount, nextLeader, statusOf } from '../../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../../support/processes/etcd-process.js'
+import { post } from '../../support/released/http-worker.js'
 import { Release } from '../../support/released/release.js'
 import { PATIENT_CLIENT, UpgradeLoad } from '../../support/released/upgrade-load.js'
 import { skipWithoutPython } from '../../support/workers/worker-process.js'
@@ -18,12 +13,11 @@ import { skipWithoutPython } from '../../support/workers/worker-process.js'
 skipWithoutEtcd()
 skipWithoutPython()
 
-const HELD = ['--feature-level-max', '10']
+const HELD = ['--feature-level-max', '11']
 
 /** A cluster of the previous release under load. */
 interface Upgrade {
   readonly cluster: ClusterProcesses
-  readonly release: Release
   /** The brokers at the start, the leader first. */
   readonly brokers: readonly [BrokerProcess, BrokerProcess, BrokerProcess]
   /** The feature level of the log, as the leader reports it. */
@@ -37,8 +31,7 @@ interface Upgrade {
 /** Each way upgrades all three brokers. It has the further flags of the release's brokers, and its steps. */
 const WAYS: Readonly<Record<string, readonly [readonly string[], (upgrade: Upgrade) => Promise<void>]>> = {
   'the followers come first': [[], followersFirst],
-  'its brokers hold the log below level 11': [[...HELD, ...PATIENT], besideHeldBrokers],
-  'a broker is absent, and returns': [[], withAbsentBroker],
+  'its brokers hold the log at level 11, and one is absent and returns': [HELD, withAbsentHeldBroker],
 }
 
 test.for(Object.entries(WAYS))(
@@ -47,6 +40,7 @@ test.for(Object.entries(WAYS))(
     using release = new Release(PREVIOUS)
     await using cluster = await ClusterProcesses.start({
       main: release.broker,
+      env: release.env,
       args: ['--mqtt', '127.0.0.1:0', ...args],
     })
     const load = await UpgradeLoad.start(release, cluster)
@@ -54,7 +48,7 @@ test.for(Object.entries(WAYS))(
     const leader = await cluster.leader()
     const level = async () => (await statusOf(await cluster.leader()))?.featureLevel
     await steps({
-      ...{ cluster, release, level },
+      ...{ cluster, level },
       brokers: [leader, ...(cluster.others(leader) as [BrokerProcess, BrokerProcess])],
       async upgrade(broker) {
         await broker.stop()
@@ -65,7 +59,7 @@ test.for(Object.entries(WAYS))(
         await load.goesOn()
       },
     })
-    await expect.poll(level).toBe(11)
+    expect(await level()).toBe(12)
 
     await load.stop()
     await using mq = await connect(cluster.urls, PATIENT_CLIENT)
@@ -73,12 +67,11 @@ test.for(Object.entries(WAYS))(
   },
 )
 
-/** The way of the manual, for a log that has level 11. */
-async function followersFirst({ cluster, release, brokers, level, upgrade, settled }: Upgrade): Promise<void> {
+/** The way of the manual, for a log that has level 12. */
+async function followersFirst({ brokers, level, upgrade, settled }: Upgrade): Promise<void> {
   const [leader, ...followers] = brokers
-  await using mq = await (await release.client()).connect(cluster.urls, PATIENT_CLIENT)
-  await mq.queue('costly').set({ rate: { count: 1000, perMs: 1000, costPerJob: 10 } })
-  await expect.poll(level).toBe(11)
+  await prefetchAt(leader)
+  expect(await level()).toBe(12)
   for (const follower of followers) {
     await upgrade(follower)
     await settled()
@@ -95,51 +88,31 @@ async function followersFirst({ cluster, release, brokers, level, upgrade, settl
   await settled()
 }
 
-async function besideHeldBrokers({ cluster, brokers, level, upgrade, settled }: Upgrade): Promise<void> {
-  const [leader, upgraded, follower] = brokers
-  await upgrade(upgraded)
-  await settled()
-  expect(await level()).toBeLessThan(11)
-
-  // Only a broker that is in sync can become the leader.
-  await follower.stop()
-  await expect.poll(() => inSyncCount(leader)).toBe(2)
-  await settled(2)
-  await leader.stop()
-  await follower.restart()
-  await nextLeader([upgraded])
-  await leader.restart()
-  await settled()
-  expect(await cluster.leader()).toBe(upgraded)
-  expect(await level()).toBe(11)
-
-  // A held broker also leads the raised log.
-  await upgraded.stop()
-  await nextLeader([leader, follower])
-  await settled(2)
-  await upgraded.restart()
-  await settled()
-  for (const broker of [follower, leader]) {
-    await upgrade(broker)
-    await settled()
-  }
-}
-
-async function withAbsentBroker({ brokers, level, upgrade, settled }: Upgrade): Promise<void> {
+/** A held broker of the previous release reads more than it allows, so it is not too old for this version. */
+async function withAbsentHeldBroker({ cluster, brokers, level, upgrade, settled }: Upgrade): Promise<void> {
   const [leader, follower, absent] = brokers
+  const levelAfterPrefetch = async () => prefetchAt(await cluster.leader()).then(level)
   await absent.kill()
   await expect.poll(() => inSyncCount(leader)).toBe(2)
-  expect(await level()).toBeLessThan(11)
   for (const broker of [follower, leader]) {
     await upgrade(broker)
     await settled(2)
   }
-  expect(await level()).toBe(11)
+  expect(await levelAfterPrefetch(), 'what the absent broker has last allowed counts').toBe(11)
 
   await absent.restart()
   await settled()
+  expect(await levelAfterPrefetch()).toBe(11)
   await upgrade(absent)
   await settled()
+  await expect.poll(levelAfterPrefetch).toBe(12)
+}
+
+/** Raises the log to level 12, if all brokers allow that. */
+async function prefetchAt(leader: BrokerProcess): Promise<void> {
+  await using mq = await connect(leader.url, PATIENT_CLIENT)
+  await mq.queue('prefetched').addAll([{ value: 'started' }, { value: 'prefetched' }])
+  await post(leader, 'take', { queue: 'prefetched', max: 1, prefetch: 1, waitMs: 20_000 })
 }
 
 /** A follower passes MQTT clients on to the leader, which has the other version. */

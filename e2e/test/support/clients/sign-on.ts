@@ -21,7 +21,7 @@ export function bearer({ token }: Answer): HeaderMap {
 
 /** @param request  method and path */
 export async function ask(
-  broker: BrokerProcess,
+  broker: Pick<BrokerProcess, 'httpUrl'>,
   request: string,
   headers: HeaderMap = {},
   body?: object,

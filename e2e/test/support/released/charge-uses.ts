@@ -1,6 +1,8 @@
 import { type GomqClient, connect as today } from '@gomq/client'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { HostedBroker } from './hosted-broker.js'
+import { post } from './http-worker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { HALVES, leaveHalves } from './queue-uses.js'
 
@@ -49,7 +51,7 @@ export async function leaveCharges(
 }
 
 /** Checks that the running jobs of {@link leaveCharges} pay once, and that the rates have as much left as before. */
-export async function expectCharges(broker: BrokerProcess, left: LeftCharges, isRestored: boolean): Promise<void> {
+export async function expectCharges(broker: HostedBroker, left: LeftCharges, isRestored: boolean): Promise<void> {
   await using mq = await today(broker.url)
   for (const half of HALVES) {
     expect([await usedBy(mq, half, 'acme'), await usedBy(mq, half, 'forgiven')], half).toEqual([700, 0])
@@ -67,12 +69,4 @@ export async function expectCharges(broker: BrokerProcess, left: LeftCharges, is
 
 async function usedBy(mq: GomqClient, half: string, tenant: string): Promise<number> {
   return (await mq.queue(`${half}/budget`).tenants({ tenant }))[0]?.used ?? 0
-}
-
-/** A call of an HTTP worker. */
-async function post({ httpUrl }: BrokerProcess, call: string, fields: object): Promise<{ receipt: string }[]> {
-  const headers = { 'content-type': 'application/json' }
-  const answer = await fetch(`${httpUrl}/v1/groups/${call}`, { method: 'POST', headers, body: JSON.stringify(fields) })
-  if (!answer.ok) throw new Error(await answer.text())
-  return ((await answer.json()) as { items: { receipt: string }[] }).items
 }

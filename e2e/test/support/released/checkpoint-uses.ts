@@ -2,7 +2,7 @@ import { type GomqClient, type QueueJob, connect as today } from '@gomq/client'
 import { expect } from 'vitest'
 import { sqsClient } from '../clients/sqs.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
+import type { HostedBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 import { redriveTo } from './sqs-rule-uses.js'
@@ -64,7 +64,7 @@ async function leaveJobs(mq: GomqClient, half: string): Promise<void> {
 }
 
 /** Checks that a broker says the same about the queues of {@link leaveCheckpoints}, and resumes their jobs. */
-export async function expectCheckpoints(broker: BrokerProcess, left: LeftQueues): Promise<void> {
+export async function expectCheckpoints(broker: HostedBroker, left: LeftQueues): Promise<void> {
   await using mq = await today(broker.url)
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   for (const half of HALVES) {
@@ -81,8 +81,7 @@ export async function expectCheckpoints(broker: BrokerProcess, left: LeftQueues)
     await mq.queue(`${half}/dead`).find('one').retry()
   }
 
-  await broker.stop()
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
+  await broker.restart({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS })
   for (const half of HALVES)
     for (const name of Object.keys(ENDS)) {
       const queue = mq.queue(`${half}/${name}`)

@@ -2,7 +2,7 @@ import { type GomqClient, connect as today } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
+import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -52,7 +52,7 @@ export async function leaveCosts(
 }
 
 /** Checks that the rates of {@link leaveCosts} start only what they have left, and go on two days later. */
-export async function expectCosts(broker: BrokerProcess, left: LeftCosts): Promise<void> {
+export async function expectCosts(broker: HostedBroker, left: LeftCosts): Promise<void> {
   await using mq = await today(broker.url)
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   for (const half of HALVES) expect(left.rates).toMatchObject(await ratesOf(broker, mq, half))
@@ -71,12 +71,11 @@ export async function expectCosts(broker: BrokerProcess, left: LeftCosts): Promi
     expect(wait!.until, queue.name).toBeGreaterThan(left.writtenAtMs + HOUR_MS / 2)
   }
 
-  await broker.stop()
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 2 * BUDGET.perMs }) })
+  await broker.restart({ writtenAtMs: left.writtenAtMs + 2 * BUDGET.perMs })
   for (const { queue, done } of queues) await queue.job(left.queues[queue.name]!.jobs[done]!.id).result()
 }
 
-async function ratesOf({ httpUrl }: BrokerProcess, mq: GomqClient, half: string): Promise<object> {
+async function ratesOf({ httpUrl }: RunningBroker, mq: GomqClient, half: string): Promise<object> {
   const rates = Object.keys(LIMITED).map(async (name) => {
     const { rate, tenants } = await admin(httpUrl).groups.get(`$queues/${half}/${name}`)
     const [tenant] = tenants ? await mq.queue(`${half}/${name}`).tenants(ACME) : []

@@ -6,6 +6,7 @@ import { gomqctl } from '../clients/gomqctl.js'
 import { connectMqtt } from '../clients/mqtt-client.js'
 import { readAll } from '../clients/read-all.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { HostedBroker } from './hosted-broker.js'
 import { HALVES, leaveHalves } from './queue-uses.js'
 
 /** For the broker that writes the data, and the one that opens it. */
@@ -73,7 +74,7 @@ async function leaveCopy(broker: BrokerProcess, mq: GomqClient, half: string): P
 }
 
 /** Checks that a broker has the messages of {@link leaveDevices}, and treats new ones by the same settings. */
-export async function expectDevices(broker: BrokerProcess, left: LeftDevices): Promise<void> {
+export async function expectDevices(broker: HostedBroker, left: LeftDevices): Promise<void> {
   await using mq = await today(broker.url)
   for (const half of HALVES) {
     const copies: object[] = []

@@ -1,6 +1,7 @@
 import { type GomqClient, type QueueJobOptions, connect as today } from '@gomq/client'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { HostedBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -59,7 +60,7 @@ export async function leaveExclusiveJobs(
 }
 
 /** Checks that a broker says the same about the jobs of {@link leaveExclusiveJobs}, and runs them in their order. */
-export async function expectExclusiveJobs(broker: BrokerProcess, left: LeftQueues): Promise<void> {
+export async function expectExclusiveJobs(broker: HostedBroker, left: LeftQueues): Promise<void> {
   await using mq = await today(broker.url)
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   for (const half of HALVES)

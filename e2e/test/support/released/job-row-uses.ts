@@ -4,6 +4,7 @@ import { expect } from 'vitest'
 import { addUser, ROOT } from '../clients/users.js'
 import { FrameProxy } from '../faults/frame-proxy.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import { echo, echoOf, HOUR_MS, jobsOf, VARIANTS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -44,7 +45,9 @@ export async function leaveJobRows(
     await expect.poll(async () => (await rated.counts()).done).toBeGreaterThan(0)
 
     const bounds = { startAt: Date.now(), endAt: Date.now() + HOUR_MS, maxRuns: 2 }
-    await queue('bounded').schedule('twice', { everyMs: 1000, ...bounds }, 'run', { attemptTimeoutMs: HOUR_MS })
+    await queue('bounded').schedule('twice', { everyMs: 1000, missed: 'all', ...bounds }, 'run', {
+      attemptTimeoutMs: HOUR_MS,
+    })
     await expect.poll(() => queue('bounded').counts()).toMatchObject({ queued: 1 })
     await queue('bounded').schedules.pause('twice')
     await using owner = await connect(broker.url, as('owner'))
@@ -53,7 +56,7 @@ export async function leaveJobRows(
 }
 
 /** Checks that a broker says the same about the queues of {@link leaveJobRows}, and goes on with them. */
-export async function expectJobRows(broker: BrokerProcess, left: LeftQueues): Promise<void> {
+export async function expectJobRows(broker: HostedBroker, left: LeftQueues): Promise<void> {
   await using mq = await today(broker.url, as(ROOT.name))
   await using owner = await today(broker.url, as('owner'))
   await using other = await today(broker.url, as('other'))
@@ -113,7 +116,7 @@ async function nextDeath(queue: Queue): Promise<unknown> {
 }
 
 /** Cuts off a worker that runs the queue's job. */
-async function loseWorker(broker: BrokerProcess, connect: typeof today, queue: Queue): Promise<void> {
+async function loseWorker(broker: RunningBroker, connect: typeof today, queue: Queue): Promise<void> {
   const proxy = await FrameProxy.start(() => broker.tcp)
   const mq = await connect(proxy.url, as(ROOT.name))
   mq.queue(queue.name).work((job) => new Promise(() => job.progress(proxy.url)))

@@ -2,7 +2,8 @@ import { readdirSync } from 'node:fs'
 import { type GomqClient, type GroupMessage, type JobOptions, connect as today } from '@gomq/client'
 import { expect, vi } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter, stopHoursLater } from './one-of-everything.js'
+import type { HostedBroker } from './hosted-broker.js'
+import { post } from './http-worker.js'
 
 const HOUR_MS = 3_600_000
 const KEPT = { keepMs: 24 * HOUR_MS }
@@ -104,10 +105,10 @@ async function leaveTenants(mq: GomqClient, group: string): Promise<void> {
 }
 
 /**
- * Checks that a broker, started {@link soonAfter} the data was written, has the jobs and tenants that
+ * Checks that a broker, started soon after the data was written, has the jobs and tenants that
  * {@link leaveJobs} created. Then restarts it three hours later, and checks that each of them goes on.
  */
-export async function expectJobs(broker: BrokerProcess, left: LeftJobs): Promise<void> {
+export async function expectJobs(broker: HostedBroker, left: LeftJobs): Promise<void> {
   await using mq = await today(broker.url)
   const jobOf = (name: string) => mq.group(name).job(left.ids[name]!)
   for (const half of HALVES) {
@@ -130,8 +131,10 @@ export async function expectJobs(broker: BrokerProcess, left: LeftJobs): Promise
   const items = [{ receipt: left.receipts['late'], outcome: 'done', result: 'over HTTP' }]
   expect(await post(broker, 'settle', { items })).toMatchObject([{ ok: true }])
 
-  await stopHoursLater(broker)
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
+  await broker.pass()
+  await broker.restart({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS })
+  // After a restore, a group waits for unknown workers as long as its `ackTimeoutMs`.
+  await broker.pass(60_000)
   const runs: string[] = []
   const tenantRuns: string[] = []
   for (const half of HALVES) {
@@ -172,11 +175,4 @@ export async function expectJobs(broker: BrokerProcess, left: LeftJobs): Promise
 
 function endOf({ code, cause }: { code: string; cause?: Error }): string {
   return code === 'JOB_DEAD' ? `${code} ${cause?.message}` : code
-}
-
-async function post({ httpUrl }: BrokerProcess, route: string, body: object): Promise<{ receipt: string }[]> {
-  const headers = { 'content-type': 'application/json' }
-  const answer = await fetch(`${httpUrl}/v1/groups/${route}`, { method: 'POST', headers, body: JSON.stringify(body) })
-  if (!answer.ok) throw new Error(await answer.text())
-  return ((await answer.json()) as { items: { receipt: string }[] }).items
 }

@@ -3,6 +3,7 @@ import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import { gomqctl } from '../clients/gomqctl.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 
 /** The largest reserve stands for a full disk. */
 export const FULL_DISK_ARGS: readonly string[] = ['--disk-reserve-bytes', '1TiB']
@@ -58,14 +59,13 @@ export async function leaveLoans(
 }
 
 /** Checks that a broker on a full disk lends nothing twice, and finishes the flow of {@link leaveLoans} with space. */
-export async function expectLoans(broker: BrokerProcess, { parent, held, done }: LeftLoans): Promise<void> {
+export async function expectLoans(broker: HostedBroker, { parent, held, done }: LeftLoans): Promise<void> {
   await using mq = await today(broker.url)
   const [pages, books] = [mq.queue('pages'), mq.queue('books')]
   await pages.work(() => RESULT).ready
   await expect.poll(() => admin(mq).jobs.get(held)).toMatchObject({ wait: { reason: 'disk' } })
   expect(await pages.counts()).toMatchObject({ done, inWork: 0 })
 
-  await broker.stop()
   await broker.restart({ args: [] })
   books.work(async (job) => {
     let whole = 0
@@ -75,6 +75,6 @@ export async function expectLoans(broker: BrokerProcess, { parent, held, done }:
   expect(await books.job(parent).result()).toBe(PAGES)
 }
 
-async function controlRecordsOf(broker: BrokerProcess): Promise<string> {
+async function controlRecordsOf(broker: RunningBroker): Promise<string> {
   return (await gomqctl(broker, ['log', 'dump', broker.dataDirectory, '--live', '--control'])).stdout
 }

@@ -4,6 +4,7 @@ import mqtt, { type IClientOptions } from 'mqtt'
 import { expect, vi } from 'vitest'
 import { authorizationOf, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { RunningBroker } from './hosted-broker.js'
 
 /** The `connect` of any release. */
 type Connect = typeof today
@@ -16,7 +17,7 @@ const TASKS = Array.from({ length: 10 }, (_, i) => i)
  * Creates a group in which tasks 0 to 2 are done, task 3 has a result from a transaction, and task 4 has failed
  * permanently. The member disconnects while it holds the other tasks.
  */
-export async function useGroup({ url }: BrokerProcess, connect: Connect = today): Promise<void> {
+export async function useGroup({ url }: RunningBroker, connect: Connect = today): Promise<void> {
   await using mq = await connect(url)
   const tasks = await mq.subscribe('tasks', { group: 'crew', from: 'earliest', maxAttempts: 1 })
   // One at a time: a slow client gives back what it has fetched ahead, so a later task may pass an earlier one.
@@ -38,7 +39,7 @@ export async function useGroup({ url }: BrokerProcess, connect: Connect = today)
 }
 
 /** Creates an MQTT session with three queued messages. */
-export async function useMqtt({ url, mqttUrl }: BrokerProcess, connect: Connect = today): Promise<void> {
+export async function useMqtt({ url, mqttUrl }: RunningBroker, connect: Connect = today): Promise<void> {
   const phone = mqtt.connect(mqttUrl, PHONE)
   await once(phone as unknown as NodeJS.EventEmitter, 'connect')
   await phone.subscribeAsync('bells/#', { qos: 2 })
@@ -48,7 +49,7 @@ export async function useMqtt({ url, mqttUrl }: BrokerProcess, connect: Connect 
 }
 
 /** What operators see of the group and the session. It must be the same on every copy of the data. */
-export async function newUsesOf({ httpUrl }: BrokerProcess): Promise<unknown> {
+export async function newUsesOf({ httpUrl }: RunningBroker): Promise<unknown> {
   const get = async (path: string) => {
     const answer = await fetch(httpUrl + path, { headers: { authorization: authorizationOf(ROOT) } })
     expect(answer.status, path).toBe(200)
@@ -66,7 +67,7 @@ export async function newUsesOf({ httpUrl }: BrokerProcess): Promise<unknown> {
 }
 
 /** Resumes the group and the session, with new messages too. None may be missing, and none may arrive again. */
-export async function finishNewUses({ url, mqttUrl, httpUrl }: BrokerProcess): Promise<void> {
+export async function finishNewUses({ url, mqttUrl, httpUrl }: RunningBroker): Promise<void> {
   const texts: string[] = []
   const phone = mqtt.connect(mqttUrl, { ...PHONE, ...AS_ROOT } as IClientOptions)
   phone.on('message', (_, payload) => void texts.push(payload.toString()))
@@ -134,7 +135,7 @@ export async function leaveUses(broker: BrokerProcess, connect: Connect): Promis
 }
 
 /** Checks that a broker still has the state that {@link leaveUses} created, and continues to use all of it. */
-export async function expectUses(broker: BrokerProcess, { answers, token }: LeftUses): Promise<void> {
+export async function expectUses(broker: RunningBroker, { answers, token }: LeftUses): Promise<void> {
   const now = await answersTo(broker)
   const then = JSON.parse(JSON.stringify(answers, withoutMoment))
   for (const path of STATES) expect(now[path], path).toMatchObject(then[path])
@@ -145,7 +146,7 @@ export async function expectUses(broker: BrokerProcess, { answers, token }: Left
   await finishNewUses(broker)
 }
 
-async function answersTo({ httpUrl }: BrokerProcess): Promise<Record<string, unknown>> {
+async function answersTo({ httpUrl }: RunningBroker): Promise<Record<string, unknown>> {
   const headers = { authorization: authorizationOf(ROOT) }
   const answers = STATES.map(async (path) => {
     const answer = (await (await fetch(httpUrl + path, { headers })).json()) as object

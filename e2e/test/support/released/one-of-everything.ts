@@ -6,6 +6,7 @@ import { expect, vi } from 'vitest'
 import { cleaningReport, putPolicy } from '../audits/cleaning-report.js'
 import { RawPeer } from '../clients/raw-peer.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { RunningBroker } from './hosted-broker.js'
 
 /** The `connect` of any release. */
 type Connect = typeof import('@gomq/client').connect
@@ -74,39 +75,10 @@ export async function leaveEverything(
 }
 
 /**
- * Node.js flags that make a broker believe that the directory was written ten minutes ago. With the real time, the
- * broker would remove sessions and producers that are some days old.
- */
-export function soonAfter({ writtenAtMs }: Pick<Everything, 'writtenAtMs'>): string[] {
-  const source = `import { syncBuiltinESMExports } from 'node:module'
-    import os from 'node:os'
-    const [now, uptime] = [Date.now, os.uptime]
-    let [by, leap] = [${writtenAtMs + 600_000} - now(), 0]
-    Date.now = () => now() + by + leap
-    os.uptime = () => uptime() + leap / 1000
-    syncBuiltinESMExports()
-    process.on('SIGUSR2', () => console.error('has leapt', (leap = ${LEAP_MS})))`
-  return ['--import', `data:text/javascript,${encodeURIComponent(source)}`]
-}
-
-/** A little less than three hours, so that the clock does not go back at a restart after these. */
-const LEAP_MS = 170 * 60_000
-
-/**
- * Lets hours pass for a broker that was started {@link soonAfter}, and stops it. Leases run out neither in downtime nor
- * in a stall, so the monotonic clock does not leap.
- */
-export async function stopHoursLater(broker: BrokerProcess): Promise<void> {
-  process.kill(broker.pid, 'SIGUSR2')
-  await vi.waitFor(() => expect(broker.stderr).toContain('has leapt'), 120_000)
-  await broker.stop()
-}
-
-/**
  * Checks that a broker on a copy of the directory has the state that {@link leaveEverything} created.
  * @param connect  from any release
  */
-export async function expectEverything(broker: BrokerProcess, connect: Connect, left: Everything): Promise<void> {
+export async function expectEverything(broker: RunningBroker, connect: Connect, left: Everything): Promise<void> {
   const { answers, resent } = left
   const now = await answersOf(broker)
   for (const path of Object.keys(answers)) expect(withoutMoment(now[path]), path).toEqual(withoutMoment(answers[path]))
@@ -176,7 +148,7 @@ async function publishMixed(mq: GomqClient): Promise<void> {
     })
 }
 
-async function publishZipped(broker: BrokerProcess, connect: Connect): Promise<void> {
+async function publishZipped(broker: RunningBroker, connect: Connect): Promise<void> {
   const mq = await connect(broker.url, { compression: 'deflate' })
   await Promise.all(
     Array.from({ length: 100 }, (_, i) => mq.publish('zipped', `${i}: ${'many words '.repeat(20)}`, { qos: 1 })),
@@ -184,7 +156,7 @@ async function publishZipped(broker: BrokerProcess, connect: Connect): Promise<v
   await mq.close()
 }
 
-async function acknowledgeSome(broker: BrokerProcess, connect: Connect, mq: GomqClient): Promise<void> {
+async function acknowledgeSome(broker: RunningBroker, connect: Connect, mq: GomqClient): Promise<void> {
   const billing = await connect(broker.url, { clientId: 'billing' })
   const orders = await billing.subscribe(['orders/#'], { qos: 1, name: 'orders', from: 'new' })
   const jobs = await billing.subscribe(['jobs'], { qos: 1, name: 'jobs', from: 'new' })
@@ -199,7 +171,7 @@ async function acknowledgeSome(broker: BrokerProcess, connect: Connect, mq: Gomq
 }
 
 /** Publishes with an idempotency key. Returns the message's offset, which is the same each time. */
-async function publishWithKey(broker: BrokerProcess): Promise<number> {
+async function publishWithKey(broker: RunningBroker): Promise<number> {
   const answer = await fetch(`${broker.httpUrl}/v1/publish`, {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'idempotency-key': 'order-4711' },
@@ -209,7 +181,7 @@ async function publishWithKey(broker: BrokerProcess): Promise<number> {
 }
 
 /** Publishes three batches of one producer. Returns their offsets, which are the same each time. */
-async function publishNatively(broker: BrokerProcess): Promise<number[]> {
+async function publishNatively(broker: RunningBroker): Promise<number[]> {
   const peer = await RawPeer.connect(broker.tcp, 'native')
   const acks = () => peer.of<PubackPacket>(PacketType.PUBACK)
   for (let sequence = 0; sequence < 3; sequence++) {
@@ -225,13 +197,13 @@ async function publishNatively(broker: BrokerProcess): Promise<number[]> {
 }
 
 /** The broker's stored state, as far as the HTTP API shows it. */
-async function answersOf(broker: BrokerProcess): Promise<Record<string, unknown>> {
+async function answersOf(broker: RunningBroker): Promise<Record<string, unknown>> {
   const topics = STEADY.map((topic) => `/v1/messages?topic=${topic}&limit=1000`)
   const paths = ['/v1/policies', '/v1/sessions', '/v1/subscriptions', ...topics]
   return Object.fromEntries(await Promise.all(paths.map(async (path) => [path, await getJson(broker, path)])))
 }
 
-async function getJson(broker: BrokerProcess, path: string): Promise<unknown> {
+async function getJson(broker: RunningBroker, path: string): Promise<unknown> {
   const answer = await fetch(broker.httpUrl + path)
   if (!answer.ok) throw new Error(`GET ${path} was answered with ${answer.status}: ${await answer.text()}`)
   return answer.json()

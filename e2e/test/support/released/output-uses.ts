@@ -1,7 +1,7 @@
 import { type GomqClient, type JobOutputItem, type QueueJob, connect as today } from '@gomq/client'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
+import type { HostedBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -73,7 +73,7 @@ export async function leaveOutputs(
 }
 
 /** Checks the output of the jobs of {@link leaveOutputs}, finishes them, and resumes their readers. */
-export async function expectOutputs(broker: BrokerProcess, left: LeftOutputs): Promise<void> {
+export async function expectOutputs(broker: HostedBroker, left: LeftOutputs): Promise<void> {
   await using mq = await today(broker.url)
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   for (const half of HALVES) {
@@ -86,8 +86,7 @@ export async function expectOutputs(broker: BrokerProcess, left: LeftOutputs): P
     await mq.queue(`${half}/dead`).find('one').retry()
   }
 
-  await broker.stop()
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
+  await broker.restart({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS })
   mq.queue('children').work(() => {})
   const finish = async (half: string, name: string, { last }: End) => {
     const queue = mq.queue(`${half}/${name}`, name === 'running' ? { retry: SETTINGS.retry } : SETTINGS)

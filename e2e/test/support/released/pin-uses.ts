@@ -2,6 +2,7 @@ import { type GomqClient, connect as today } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { HostedBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -63,7 +64,7 @@ async function leaveFlows(mq: GomqClient, half: string): Promise<void> {
 }
 
 /** Checks that a broker says the same about the queues of {@link leavePins}, and goes on with them. */
-export async function expectPins(broker: BrokerProcess, left: LeftPins): Promise<void> {
+export async function expectPins(broker: HostedBroker, left: LeftPins): Promise<void> {
   await using mq = await today(broker.url)
   // Since 0.10.0, the error of a parent ends with that of its child.
   const queues = JSON.stringify(left.queues).replaceAll(/(its child \w+ is dead)"/g, '$1: no such file"')

@@ -2,7 +2,7 @@ import { type GomqClient, type Queue, type QueueEventsOptions, type QueueJob, co
 import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
+import type { HostedBroker } from './hosted-broker.js'
 import { echo, echoOf, HOUR_MS, jobsOf } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -79,7 +79,7 @@ async function leaveFlows(mq: GomqClient, half: string): Promise<void> {
 }
 
 /** Checks that a broker says the same about the queues of {@link leaveQueueCalls}, and goes on with them. */
-export async function expectQueueCalls(broker: BrokerProcess, left: LeftQueues): Promise<void> {
+export async function expectQueueCalls(broker: HostedBroker, left: LeftQueues): Promise<void> {
   await using mq = await today(broker.url, READER)
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   const jobs = (name: string) => left.queues[name]!.jobs.map(({ id }) => mq.queue(name).job(id))
@@ -103,8 +103,7 @@ export async function expectQueueCalls(broker: BrokerProcess, left: LeftQueues):
     for (const name of ['checkpoints', 'removed']) await queue(name).set({ ackTimeoutMs: 2000 })
   }
 
-  await broker.stop()
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + QUOTA.perMs + HOUR_MS }) })
+  await broker.restart({ writtenAtMs: left.writtenAtMs + QUOTA.perMs + HOUR_MS })
   for (const half of HALVES) {
     for (const name of Object.keys(LIMITED)) await jobs(`${half}/${name}`)[2]!.result()
     mq.queue(`${half}/checkpoints`).work(({ value }) => value)

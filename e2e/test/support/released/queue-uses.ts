@@ -4,7 +4,7 @@ import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import { authorizationOf, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
+import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import {
   echo,
   echoOf,
@@ -130,7 +130,7 @@ async function leaveHalf(mq: GomqClient, half: string): Promise<void> {
 }
 
 /** All that a broker says about its queues, as JSON. */
-export async function describeQueues({ httpUrl }: BrokerProcess, mq: GomqClient): Promise<LeftQueues['queues']> {
+export async function describeQueues({ httpUrl }: RunningBroker, mq: GomqClient): Promise<LeftQueues['queues']> {
   type Listed = { items: { name: string; isPaused: boolean; [setting: string]: unknown }[] }
   const headers = { authorization: authorizationOf(ROOT) }
   const { items } = (await (await fetch(`${httpUrl}/v1/groups`, { headers })).json()) as Listed
@@ -149,10 +149,10 @@ export async function describeQueues({ httpUrl }: BrokerProcess, mq: GomqClient)
 }
 
 /**
- * Checks that a broker, started {@link soonAfter} the data was written, says the same about the queues as the broker of
+ * Checks that a broker, started soon after the data was written, says the same about the queues as the broker of
  * {@link leaveQueues}. Then restarts it three hours later, and works them off.
  */
-export async function expectQueues(broker: BrokerProcess, left: LeftQueues): Promise<void> {
+export async function expectQueues(broker: HostedBroker, left: LeftQueues): Promise<void> {
   await using mq = await today(broker.url)
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   const again = HALVES.flatMap((half) =>
@@ -169,8 +169,7 @@ export async function expectQueues(broker: BrokerProcess, left: LeftQueues): Pro
   await Promise.all(again)
   // From 0.6.0 on the log names the workers, and each start waits this long for those that are missing.
   for (const half of HALVES) await admin(mq).groups.set(`$queues/${half}/running`, { ackTimeoutMs: 2000 })
-  await broker.stop()
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
+  await broker.restart({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS })
   await Promise.all(HALVES.map((half) => workOffHalf(mq, half, left)))
 }
 

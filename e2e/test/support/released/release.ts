@@ -22,7 +22,7 @@ const BROKER = new URL('../../../../apps/broker/package.json', import.meta.url)
 /** The file in an archive that says what was stored. */
 export const FACTS = 'everything.json'
 
-/** The release whose missing archives the tests write: `GOMQ_WRITE_RELEASE=0.12.0`. */
+/** The release whose missing archives the tests write: `GOMQ_WRITE_RELEASE=0.13.0`. */
 const WRITTEN = process.env['GOMQ_WRITE_RELEASE']
 
 // A broker stores the host names of workers.
@@ -49,6 +49,11 @@ export class Release {
   /** The path of its broker, for `BrokerProcess`. */
   get broker(): string {
     return this.#program('gomq')
+  }
+
+  /** Variables with which its programs start faster from the second time on. */
+  get env(): Record<string, string> {
+    return { NODE_COMPILE_CACHE: join(this.#directory, 'compile-cache') }
   }
 
   /** The path of its gomqctl. */

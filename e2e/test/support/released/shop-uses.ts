@@ -2,9 +2,8 @@ import { type GomqClient, connect as today } from '@gomq/client'
 import { expect } from 'vitest'
 import { isSince } from '../../../releases/versions.js'
 import { reaches } from '../clients/job-world.js'
-import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
-import { echo, echoOf, HOUR_MS, VARIANTS } from './queue-jobs.js'
+import type { HostedBroker } from './hosted-broker.js'
+import { echo, echoOf, HOUR_MS, jobsOf, VARIANTS } from './queue-jobs.js'
 
 const HEADERS = { trace: 'ü🙂', raw: new Uint8Array([0, 255]) }
 const VALUES = ['text', '', new Uint8Array([0, 1, 255]), { deep: [1, null, 'x', { a: true }] }, 12.5, null]
@@ -24,7 +23,7 @@ export interface LeftShop {
 
 /**
  * Stores what both a backup and an export keep, as far as the release has it: messages with every field, a retained
- * and a delayed message, and open jobs of queues.
+ * and a delayed message, open jobs of queues, a checkpoint and a schedule.
  * @param mq  a client of that release
  */
 export async function leaveShop(version: string, mq: GomqClient): Promise<LeftShop> {
@@ -50,14 +49,23 @@ export async function leaveShop(version: string, mq: GomqClient): Promise<LeftSh
     ids['exclusive'] = first.id
     ids['behind'] = (await syncs.add('behind', { key: 'ann' })).id
   }
+  if (isSince(version, '0.13.0')) {
+    const reports = mq.queue('reports')
+    const begun = await reports.add('begun')
+    const worker = reports.work((job) => job.saveCheckpoint({ page: 7 }).then(() => job.postpone(2 * HOUR_MS)))
+    await reaches(begun, { state: 'delayed' })
+    await worker.close()
+    ids['begun'] = begun.id
+    await mq.queue('digests').schedule('digest', { everyMs: 2 * HOUR_MS }, 'scheduled', { priority: 3 })
+  }
   return { writtenAtMs: Date.now(), ids }
 }
 
 /**
- * Checks that a broker, started {@link soonAfter} the data was written, has what {@link leaveShop} has stored. Then
+ * Checks that a broker, started soon after the data was written, has what {@link leaveShop} has stored. Then
  * restarts it three hours later, and checks that it does what has become due.
  */
-export async function expectShop(broker: BrokerProcess, left: LeftShop, hasDelayed: boolean): Promise<void> {
+export async function expectShop(broker: HostedBroker, left: LeftShop, hasDelayed: boolean): Promise<void> {
   await using mq = await today(broker.url)
   const valuesOf = async (topic: string) => (await messagesOf(mq, topic)).map(({ value }) => value)
   expect(await messagesOf(mq, 'orders')).toMatchObject(ORDERS)
@@ -79,14 +87,18 @@ export async function expectShop(broker: BrokerProcess, left: LeftShop, hasDelay
     await (await syncs.add('other')).result()
   }
 
-  await broker.stop()
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
+  await broker.restart({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS })
   expect(await valuesOf('offers')).toEqual([])
   if (hasDelayed) await expect.poll(() => valuesOf('reminders')).toEqual(['later'])
   if ('delayed' in ids) expect(await bills.job(ids['delayed']!).result()).toEqual(echoOf('delayed'))
   if ('exclusive' in ids) {
     mq.queue('approvals').work(() => {})
     await expect.poll(() => synced).toEqual(['other', 'exclusive', 'behind'])
+  }
+  if ('begun' in ids) {
+    mq.queue('reports').work(({ checkpoint }) => checkpoint)
+    expect(await mq.queue('reports').job(ids['begun']!).result()).toEqual({ page: 7 })
+    await expect.poll(() => jobsOf(mq, 'digests')).toMatchObject([{ value: 'scheduled', priority: 3 }])
   }
 }
 

@@ -7,7 +7,7 @@ import { ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import { TestProvider } from '../processes/test-provider.js'
 import { temporaryDirectory } from '../temporary-directory.js'
-import { soonAfter } from './one-of-everything.js'
+import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { HALVES, leaveHalves } from './queue-uses.js'
 
@@ -58,7 +58,7 @@ export async function leaveSignOn(
 }
 
 /** Checks that a broker lets in the same people as the broker of {@link leaveSignOn}, and for as long. */
-export async function expectSignOn(broker: BrokerProcess, { writtenAtMs, sessions }: LeftSignOn): Promise<void> {
+export async function expectSignOn(broker: HostedBroker, { writtenAtMs, sessions }: LeftSignOn): Promise<void> {
   const statusOf = async (name: string, request = 'GET /v1/users', body?: object) =>
     (await ask(broker, request, bearer(sessions[name]!), body)).status
   for (const half of HALVES) {
@@ -70,10 +70,9 @@ export async function expectSignOn(broker: BrokerProcess, { writtenAtMs, session
   }
   expect(await leftUsersOf(broker)).toBe(HALVES.length)
 
-  await broker.stop()
   await broker.restart({
     args: ['--users-file', writeUsersFile(temporaryDirectory(), [])],
-    nodeArgs: soonAfter({ writtenAtMs: writtenAtMs + 12 * HOUR_MS }),
+    writtenAtMs: writtenAtMs + 12 * HOUR_MS,
   })
   await expect.poll(() => leftUsersOf(broker)).toBe(2 * HALVES.length)
   for (const half of HALVES) expect(await statusOf(`${half}-ann`)).toBe(401)
@@ -89,12 +88,12 @@ function writeUsersFile(folder: string, names: readonly string[]): string {
   return path
 }
 
-async function userOf(broker: BrokerProcess, name: string): Promise<object | undefined> {
+async function userOf(broker: RunningBroker, name: string): Promise<object | undefined> {
   return (await ask(broker, 'GET /v1/users', AS_ROOT)).items?.find((user) => user['name'] === name)
 }
 
 /** The number of users that were deleted from the users file, and still exist. */
-async function leftUsersOf({ httpUrl }: BrokerProcess): Promise<number> {
+async function leftUsersOf({ httpUrl }: RunningBroker): Promise<number> {
   const metrics = await (await fetch(`${httpUrl}/metrics`, { headers: AS_ROOT })).text()
   return Number(/^gomq_users_left (\d+)/m.exec(metrics)?.[1])
 }

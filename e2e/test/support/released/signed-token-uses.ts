@@ -8,6 +8,7 @@ import { AS_ROOT, ask } from '../clients/sign-on.js'
 import { addUser, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import { temporaryDirectory } from '../temporary-directory.js'
+import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { HALVES, leaveHalves } from './queue-uses.js'
 
@@ -36,7 +37,7 @@ export async function leaveSignedSessions(
 }
 
 /** Checks that each user of {@link leaveSignedSessions} gets the own session, although all have one client id. */
-export async function expectSignedSessions(broker: BrokerProcess, left: { writtenAtMs: number }): Promise<void> {
+export async function expectSignedSessions(broker: HostedBroker, left: { writtenAtMs: number }): Promise<void> {
   await acceptTokens(broker)
   expect(await openPage(broker, 'stranger', left.writtenAtMs)).toMatchObject({ hasSession: false })
   for (const half of HALVES) {
@@ -46,7 +47,7 @@ export async function expectSignedSessions(broker: BrokerProcess, left: { writte
   }
 }
 
-async function acceptTokens(broker: BrokerProcess): Promise<void> {
+async function acceptTokens(broker: BrokerProcess | HostedBroker): Promise<void> {
   const file = join(temporaryDirectory(), 'keys.json')
   const key = { kty: 'oct', alg: 'HS256', role: 'page', k: SECRET.toString('base64url') }
   writeFileSync(file, JSON.stringify({ keys: [key] }), { mode: 0o600 })
@@ -54,7 +55,7 @@ async function acceptTokens(broker: BrokerProcess): Promise<void> {
 }
 
 async function openPage(
-  broker: BrokerProcess,
+  broker: RunningBroker,
   user: string,
   nowMs: number,
 ): Promise<{ page: MqttClient; hasSession: boolean; notices: string[] }> {

@@ -3,7 +3,7 @@ import { connect as today } from '@gomq/client'
 import { expect } from 'vitest'
 import { sqsClient } from '../clients/sqs.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
+import type { HostedBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 import { queueOf } from './sqs-uses.js'
@@ -66,7 +66,7 @@ export async function leaveSqsRules(
 }
 
 /** Checks that a broker says the same about the queues of {@link leaveSqsRules}, and obeys their rules. */
-export async function expectSqsRules(broker: BrokerProcess, left: LeftQueues): Promise<void> {
+export async function expectSqsRules(broker: HostedBroker, left: LeftQueues): Promise<void> {
   await using mq = await today(broker.url)
   const sqs = sqsClient(broker)
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
@@ -101,8 +101,7 @@ export async function expectSqsRules(broker: BrokerProcess, left: LeftQueues): P
     }
   }
 
-  await broker.stop()
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + HOUR_MS }) })
+  await broker.restart({ writtenAtMs: left.writtenAtMs + HOUR_MS })
   for (const half of HALVES) {
     const brief = mq.queue(`${half}-brief`)
     const values: unknown[] = []

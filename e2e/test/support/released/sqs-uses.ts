@@ -4,7 +4,7 @@ import { expect } from 'vitest'
 import { sqsClient } from '../clients/sqs.js'
 import { addUser, authorizationOf, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter, stopHoursLater } from './one-of-everything.js'
+import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -86,7 +86,7 @@ export async function leaveSqs(
 }
 
 /** Checks that a broker says the same about the queues of {@link leaveSqs}, and delivers their messages. */
-export async function expectSqs(broker: BrokerProcess, left: LeftSqs): Promise<void> {
+export async function expectSqs(broker: HostedBroker, left: LeftSqs): Promise<void> {
   await using mq = await today(broker.url, LOGIN)
   // Release 0.7.0 reported 1,000 for a job under a `maxReceiveCount` of 1.
   const queues = JSON.parse(JSON.stringify(left.queues))
@@ -114,8 +114,8 @@ export async function expectSqs(broker: BrokerProcess, left: LeftSqs): Promise<v
   for (const half of HALVES) await (await queueOf(sqs, `${half}-brief`)).send('expired too')
 
   const writtenAtMs = left.writtenAtMs + 3 * HOUR_MS
-  await stopHoursLater(broker)
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs }) })
+  await broker.pass()
+  await broker.restart({ writtenAtMs })
   sqs = clientSoonAfter(broker, { ...left, writtenAtMs })
   for (const half of HALVES) {
     const take = async (name: string) => (await queueOf(sqs, `${half}-${name}`)).take()
@@ -142,9 +142,9 @@ export async function expectSqs(broker: BrokerProcess, left: LeftSqs): Promise<v
   }
 }
 
-/** Signs with the time of a broker that was started {@link soonAfter} the data was written. */
+/** Signs with the time of a broker that was started soon after the data was written. */
 export function clientSoonAfter(
-  broker: BrokerProcess,
+  broker: RunningBroker,
   { key, writtenAtMs }: Pick<LeftSqs, 'key' | 'writtenAtMs'>,
 ): SQS {
   const sqs = sqsClient(broker, key)

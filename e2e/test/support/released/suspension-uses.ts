@@ -1,6 +1,7 @@
 import { type GomqClient, connect as today } from '@gomq/client'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { HostedBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -60,7 +61,7 @@ async function leaveBacklog(mq: GomqClient, half: string): Promise<void> {
 }
 
 /** Checks that a broker says the same about the jobs of {@link leaveSuspensions}, and resumes them and the reader. */
-export async function expectSuspensions(broker: BrokerProcess, left: LeftQueues): Promise<void> {
+export async function expectSuspensions(broker: HostedBroker, left: LeftQueues): Promise<void> {
   await using mq = await today(broker.url, READER)
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
   for (const half of HALVES) {

@@ -4,8 +4,8 @@ import { expect, vi } from 'vitest'
 import { gomqctl } from '../clients/gomqctl.js'
 import { addUser, authorizationOf, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
+import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import { AS_ROOT } from './new-uses.js'
-import { soonAfter, stopHoursLater } from './one-of-everything.js'
 
 /** The `connect` of any release from 0.3.0 on. */
 type Connect = typeof today
@@ -75,10 +75,10 @@ export async function leaveTimedUses(broker: BrokerProcess, connect: Connect): P
 }
 
 /**
- * Checks that a broker, started {@link soonAfter} the data was written, has the state that {@link leaveTimedUses}
+ * Checks that a broker, started soon after the data was written, has the state that {@link leaveTimedUses}
  * created. Then restarts it three hours later, and checks that it does what has become due.
  */
-export async function expectTimedUses(broker: BrokerProcess, left: LeftTimedUses): Promise<void> {
+export async function expectTimedUses(broker: HostedBroker, left: LeftTimedUses): Promise<void> {
   expect(await answersOf(broker)).toMatchObject(left.answers)
   await using clerk = await today(broker.url, { username: CLERK.name, password: CLERK.password, ...PATIENT })
   expect(await valuesOf(clerk, 'files/#')).toEqual(['files/open'])
@@ -95,8 +95,8 @@ export async function expectTimedUses(broker: BrokerProcess, left: LeftTimedUses
   await first!.ack()
   await early.close()
 
-  await stopHoursLater(broker)
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
+  await broker.pass()
+  await broker.restart({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS })
   await vi.waitFor(async () => {
     expect(await valuesOf(mq, 'reminders')).toEqual(['in an hour', 'in two hours'])
     expect(await valuesOf(mq, 'index')).toEqual(['the last change'])
@@ -117,11 +117,11 @@ async function valuesOf(mq: GomqClient, filter: string): Promise<unknown[]> {
   return values
 }
 
-async function controlRecordsOf(broker: BrokerProcess): Promise<string> {
+async function controlRecordsOf(broker: RunningBroker): Promise<string> {
   return (await gomqctl(broker, ['log', 'dump', broker.dataDirectory, '--live', '--control', '--json'])).stdout
 }
 
-async function answersOf({ httpUrl }: BrokerProcess): Promise<Record<string, object>> {
+async function answersOf({ httpUrl }: RunningBroker): Promise<Record<string, object>> {
   const answers = STATES.map(async (path) => {
     const answer = await fetch(httpUrl + path, { headers: { authorization: authorizationOf(ROOT) } })
     expect(answer.status, path).toBe(200)

@@ -3,7 +3,7 @@ import { expect } from 'vitest'
 import { putPolicy } from '../audits/cleaning-report.js'
 import { gomqctl } from '../clients/gomqctl.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
+import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 
 const TOMBSTONE_MS = { brief: 0, lasting: HOUR_MS }
@@ -42,19 +42,18 @@ export async function leaveTombstones(
 }
 
 /** Checks that a broker keeps the tombstone of {@link leaveTombstones} for the rest of its time, and no longer. */
-export async function expectTombstones(broker: BrokerProcess, left: Left, isRestored: boolean): Promise<void> {
+export async function expectTombstones(broker: HostedBroker, left: Left, isRestored: boolean): Promise<void> {
   await using mq = await today(broker.url)
   // An archive may still have the old values. The cleaner dates their removal in its next turn.
   for (let turn = 0; turn < 2; turn++) expect(await afterScrub(broker, mq)).toEqual(COMPACTED)
-  await broker.stop()
   // An archive does not say when the values were removed, so there the hour began with this broker's start.
   const laterMs = HOUR_MS + (isRestored ? 300_000 : -300_000)
-  await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + laterMs }) })
+  await broker.restart({ writtenAtMs: left.writtenAtMs + laterMs })
   await expect.poll(() => afterScrub(broker, mq)).toEqual({ brief: VALUES, lasting: VALUES })
 }
 
 /** The keys and values of each topic, when the broker has removed all that it may. */
-async function afterScrub(broker: BrokerProcess, mq: GomqClient): Promise<object> {
+async function afterScrub(broker: RunningBroker, mq: GomqClient): Promise<object> {
   expect(await gomqctl(broker, ['cluster', 'scrub', '--wait'])).toMatchObject({ code: 0 })
   const topics: Record<string, unknown[]> = { brief: [], lasting: [] }
   for await (const { topic, key, value } of await mq.subscribe(Object.keys(topics), {

@@ -24,6 +24,9 @@ const SETTINGS = { maxAttempts: 100, maxInterruptions: 20, retry: { delaysMs: [0
 /** The exit codes of gomqctl for no broker, and for "try again". */
 const UNAVAILABLE = [69, 75]
 
+/** Each call of gomqctl is a new process. Without a pause, these would take a whole core. */
+const GOMQCTL_PAUSE_MS = 1_000
+
 const PYTHON = `
 import itertools, os, time
 import gomq
@@ -42,7 +45,7 @@ if __name__ == '__main__':
             time.sleep(0.1)
 `
 
-/** The client, gomqctl and Python package of a release, which add and run jobs and publish without a pause. */
+/** The client, gomqctl and Python package of a release, which add and run jobs and publish all the time. */
 export class UpgradeLoad {
   readonly #cluster: ClusterProcesses
   readonly #mq: GomqClient
@@ -56,6 +59,8 @@ export class UpgradeLoad {
   readonly #pythonWorker: ReturnType<typeof startPythonFile>
   readonly #pythonProducer: ReturnType<typeof startPythonFile>
   #isOn = true
+  /** Whether the test waits for the programs. */
+  #isAwaited = false
   #failure: unknown
 
   static async start(release: Release, cluster: ClusterProcesses): Promise<UpgradeLoad> {
@@ -68,7 +73,10 @@ export class UpgradeLoad {
   private constructor(release: Release, cluster: ClusterProcesses, mq: GomqClient) {
     this.#cluster = cluster
     this.#mq = mq
-    const [brokers, options] = [{ tcp: cluster.brokers.map(({ tcp }) => tcp).join() }, { main: release.gomqctl }]
+    const [brokers, options] = [
+      { tcp: cluster.brokers.map(({ tcp }) => tcp).join() },
+      { main: release.gomqctl, env: release.env },
+    ]
     /** @returns the output, if the broker has acknowledged the command */
     const gomqctl = async (...args: string[]) => {
       const { code, stdout, stderr } = await gomqctlProcess(brokers, args, options)
@@ -97,6 +105,7 @@ export class UpgradeLoad {
         if (id !== undefined) this.#jobs.gomqctl.set(id, value)
         const published = await gomqctl('pub', '--topic', 'by-gomqctl', '--qos', '2', value)
         if (published !== undefined) this.#messages['by-gomqctl'].push(value)
+        if (!this.#isAwaited) await sleep(GOMQCTL_PAUSE_MS)
       }),
     ]
     onTestFinished(() => {
@@ -109,7 +118,9 @@ export class UpgradeLoad {
   async goesOn(): Promise<void> {
     const before = this.#counts()
     const isStalled = (count: number, i: number) => count <= before[i]! + 1
+    this.#isAwaited = true
     await expect.poll(() => this.#failure !== undefined || !this.#counts().some(isStalled)).toBe(true)
+    this.#isAwaited = false
     if (this.#failure !== undefined) throw this.#failure
     for (const name of PROGRAMS) {
       const job = this.#mq.queue(name).job([...this.#jobs[name].keys()].at(-1)!)
@@ -124,6 +135,7 @@ export class UpgradeLoad {
     await this.#worker.close()
     expect(await this.#gomqctlWorker.finished, 'it ran until SIGTERM').toMatchObject({ code: 143 })
     expect(await this.#pythonWorker.exitCode, this.#pythonWorker.stderr).toBe(0)
+    this.#isAwaited = true
     for (const name of PROGRAMS)
       await expect.poll(async () => (await this.#mq.queue(name).counts()).queued).toBeGreaterThan(1)
     this.#isOn = false

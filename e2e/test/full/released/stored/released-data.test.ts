@@ -4,19 +4,21 @@ import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { freePort } from '@gomq/test-support'
-import { describe, expect, test } from 'vitest'
-import { isSince, RELEASED } from '../../../../releases/versions.js'
+import { expect, type TestContext, test } from 'vitest'
+import { PREVIOUS } from '../../../../releases/versions.js'
 import { gomqctl } from '../../../support/clients/gomqctl.js'
 import { BrokerProcess } from '../../../support/processes/broker-process.js'
+import { HostedBroker } from '../../../support/released/hosted-broker.js'
 import { expectUses, type LeftUses, leaveUses } from '../../../support/released/new-uses.js'
 import {
   EVERYTHING_ARGS,
   type Everything,
   expectEverything,
   leaveEverything,
-  soonAfter,
 } from '../../../support/released/one-of-everything.js'
 import { FACTS, isMissing, pack, Release, unpack } from '../../../support/released/release.js'
+import { NO_BROKER } from '../../../support/released/soon-after.js'
+import { releasesWith } from '../../../support/released/stored-files.js'
 import { expectTimedUses, type LeftTimedUses, leaveTimedUses } from '../../../support/released/timed-uses.js'
 
 const ENDS = ['stopped', 'killed'] as const
@@ -46,51 +48,44 @@ async function writeDirectories(version: string): Promise<void> {
 
 const withMqtt = async (): Promise<string[]> => [...EVERYTHING_ARGS, '--mqtt', `127.0.0.1:${await freePort()}`]
 
-describe.each(RELEASED)('release %s', (version) => {
-  if ([...ENDS, USES, TIMED].some((archive) => isMissing(version, archive)))
-    test('writes its data directories', () => writeDirectories(version))
+/** Unpacks a data directory. It is removed when the test ends, which may be a concurrent one. */
+function unpackedIn<Left>({ onTestFinished }: TestContext, version: string, archive: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'gomq-released-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  unpack(version, archive, folder)
+  return { folder, left: JSON.parse(readFileSync(join(folder, FACTS), 'utf8')) as Left }
+}
 
-  // Each broker publishes the will some seconds after its start. The tests wait for that at the same time.
-  test.concurrent.each(ENDS)('left a data directory (%s) that this version opens without loss', async (end) => {
-    const dataDirectory = mkdtempSync(join(tmpdir(), 'gomq-released-'))
-    try {
-      unpack(version, end, dataDirectory)
-      const left = JSON.parse(readFileSync(join(dataDirectory, FACTS), 'utf8')) as Everything
-      expect(await gomqctl({ tcp: '127.0.0.1:1' }, ['log', 'verify', dataDirectory])).toMatchObject({
-        code: 0,
-      })
-      await using broker = await BrokerProcess.start({ dataDirectory, nodeArgs: soonAfter(left) })
-      await expectEverything(broker, connect, left)
-      expect(await admin(broker.httpUrl).cluster.get()).toMatchObject({ featureLevel: 11 })
-      expect(broker.stderr).not.toMatch(/"level":[456]0/)
-    } finally {
-      rmSync(dataDirectory, { recursive: true, force: true })
-    }
-  })
+if ([...ENDS, USES, TIMED].some((archive) => isMissing(PREVIOUS, archive)))
+  test(`release ${PREVIOUS} writes its data directories`, () => writeDirectories(PREVIOUS))
 
-  if (isSince(version, '0.2.0'))
-    test.concurrent('left groups, MQTT sessions and users that this version continues', async ({ onTestFinished }) => {
-      const dataDirectory = mkdtempSync(join(tmpdir(), 'gomq-released-'))
-      onTestFinished(() => rmSync(dataDirectory, { recursive: true, force: true }))
-      unpack(version, USES, dataDirectory)
-      const left = JSON.parse(readFileSync(join(dataDirectory, FACTS), 'utf8')) as LeftUses
-      await using broker = await BrokerProcess.start({
-        dataDirectory,
-        args: await withMqtt(),
-        nodeArgs: soonAfter(left),
-      })
-      await expectUses(broker, left)
-    })
-
-  if (isSince(version, '0.3.0'))
-    test.concurrent('left delayed messages, schedules, ids, leases and deny rules that this version obeys', async ({
-      onTestFinished,
-    }) => {
-      const dataDirectory = mkdtempSync(join(tmpdir(), 'gomq-released-'))
-      onTestFinished(() => rmSync(dataDirectory, { recursive: true, force: true }))
-      unpack(version, TIMED, dataDirectory)
-      const left = JSON.parse(readFileSync(join(dataDirectory, FACTS), 'utf8')) as LeftTimedUses
-      await using broker = await BrokerProcess.start({ dataDirectory, nodeArgs: soonAfter(left) })
-      await expectTimedUses(broker, left)
-    })
+// Each broker publishes the will some seconds after its start. The tests wait for that at the same time.
+test.concurrent.for([
+  ...releasesWith('stopped').map((version) => [version, 'stopped'] as const),
+  ...releasesWith('killed').map((version) => [version, 'killed'] as const),
+])('release %s left a data directory (%s) that this version opens without loss', async ([version, end], context) => {
+  const { folder, left } = unpackedIn<Everything>(context, version, end)
+  expect(await gomqctl(NO_BROKER, ['log', 'verify', folder])).toMatchObject({ code: 0 })
+  await using broker = await HostedBroker.start(folder, left)
+  await expectEverything(broker, connect, left)
+  expect(await admin(broker.httpUrl).cluster.get()).toMatchObject({ featureLevel: 11 })
+  expect(broker.stderr).not.toMatch(/"level":[456]0/)
 })
+
+test.concurrent.for(releasesWith('uses'))(
+  'release %s left groups, MQTT sessions and users that this version continues',
+  async (version, context) => {
+    const { folder, left } = unpackedIn<LeftUses>(context, version, USES)
+    await using broker = await HostedBroker.start(folder, { ...left, args: await withMqtt() })
+    await expectUses(broker, left)
+  },
+)
+
+test.concurrent.for(releasesWith('timed'))(
+  'release %s left delayed messages, schedules, ids, leases and deny rules that this version obeys',
+  async (version, context) => {
+    const { folder, left } = unpackedIn<LeftTimedUses>(context, version, TIMED)
+    await using broker = await HostedBroker.start(folder, left)
+    await expectTimedUses(broker, left)
+  },
+)

@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { connect } from '@gomq/client'
 import { expect, onTestFinished, test } from 'vitest'
-import { releasesSince } from '../../../../releases/versions.js'
 import { BrokerProcess } from '../../../support/processes/broker-process.js'
-import { soonAfter } from '../../../support/released/one-of-everything.js'
 import { isMissing, pack, Release, unpacked } from '../../../support/released/release.js'
+import { soonAfter } from '../../../support/released/soon-after.js'
+import { releasesWith } from '../../../support/released/stored-files.js'
 import { temporaryDirectory } from '../../../support/temporary-directory.js'
 
 /** A broker that waited for the worker would outlast the test. */
@@ -32,7 +32,7 @@ async function write(version: string): Promise<void> {
   pack(version, 'embedded', dataDirectory, { writtenAtMs: Date.now() })
 }
 
-test.each(releasesSince('0.8.0'))(
+test.each(releasesWith('embedded'))(
   'a job does not wait for a worker that died with its embedded broker of release %s',
   async (version) => {
     if (isMissing(version, 'embedded')) await write(version)

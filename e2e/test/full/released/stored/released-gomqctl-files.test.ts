@@ -1,22 +1,21 @@
-import { execFile } from 'node:child_process'
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { promisify } from 'node:util'
 import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { describe, expect, test } from 'vitest'
-import { isSince, RELEASED } from '../../../../releases/versions.js'
+import { isSince } from '../../../../releases/versions.js'
 import { gomqctl, gomqctlProcess } from '../../../support/clients/gomqctl.js'
 import { addUser, ROOT } from '../../../support/clients/users.js'
 import { BrokerProcess } from '../../../support/processes/broker-process.js'
-import { EVERYTHING_ARGS, soonAfter } from '../../../support/released/one-of-everything.js'
+import { HostedBroker } from '../../../support/released/hosted-broker.js'
+import { EVERYTHING_ARGS } from '../../../support/released/one-of-everything.js'
 import { isMissing, pack, Release, unpacked } from '../../../support/released/release.js'
 import { expectShop, type LeftShop, leaveShop } from '../../../support/released/shop-uses.js'
+import { sideBySide } from '../../../support/released/side-by-side.js'
+import { gomqctlSoonAfter, NO_BROKER } from '../../../support/released/soon-after.js'
+import { releasesWith } from '../../../support/released/stored-files.js'
 import { temporaryDirectory } from '../../../support/temporary-directory.js'
 
-const GOMQCTL = fileURLToPath(new URL('../../../../../apps/gomqctl/bin/gomqctl.js', import.meta.url))
-const NO_BROKER = { tcp: '127.0.0.1:1' }
 const EXPORT = 'export.jsonl'
 
 /** The options of two contexts, in the form in which every release takes them. */
@@ -72,67 +71,62 @@ async function writeContexts(version: string): Promise<void> {
   pack(version, 'contexts', env.XDG_CONFIG_HOME, {})
 }
 
-/** Runs today's gomqctl at the time of the data. */
-function runSoonAfter(left: LeftShop, ...args: string[]): Promise<{ stdout: string; stderr: string }> {
-  const env = { ...process.env, XDG_CONFIG_HOME: '/nonexistent' }
-  return promisify(execFile)(process.execPath, [...soonAfter(left), GOMQCTL, ...args], { env })
-}
+describe.each(releasesWith('backup'))('the backups of release %s', (version) => {
+  if (isMissing(version, 'backup')) test('are written, with an export', () => writeBackupsAndExport(version))
 
-describe.each(RELEASED)('the gomqctl of release %s', (version) => {
-  if (isMissing(version, 'backup')) test('writes backups and an export', () => writeBackupsAndExport(version))
-  if (isMissing(version, 'contexts')) test('writes contexts', () => writeContexts(version))
-
-  test('has made backups that this version verifies and restores', async () => {
+  test('are verified and restored by this version', async () => {
     const { folder, left } = unpacked<LeftShop>(version, 'backup')
-    const backups = [join(folder, 'single')]
-    if (isSince(version, '0.3.0')) {
-      const series = join(folder, 'series')
+    const restore = async (backup: string) => {
+      const dataDirectory = temporaryDirectory()
+      expect(await gomqctl(NO_BROKER, ['log', 'verify', backup])).toMatchObject({ code: 0 })
+      expect(await gomqctlSoonAfter(left, ['log', 'restore', backup, dataDirectory])).toMatchObject({ code: 0 })
+      await using broker = await HostedBroker.start(dataDirectory, left)
+      await expectShop(broker, left, isSince(version, '0.3.0'))
+    }
+    const restoreSeries = async (series: string) => {
       const names = readdirSync(series).sort()
       const { stdout } = await gomqctl(NO_BROKER, ['log', 'backups', series])
       expect(names.filter((name) => stdout.includes(name))).toHaveLength(2)
       // It shares segments with the one before it.
-      backups.push(join(series, names[1]!))
+      await restore(join(series, names[1]!))
     }
-    for (const backup of backups) {
-      const dataDirectory = temporaryDirectory()
-      expect(await gomqctl(NO_BROKER, ['log', 'verify', backup])).toMatchObject({ code: 0 })
-      await runSoonAfter(left, 'log', 'restore', backup, dataDirectory)
-      await using broker = await BrokerProcess.start({ dataDirectory, nodeArgs: soonAfter(left) })
-      await expectShop(broker, left, isSince(version, '0.3.0'))
-    }
-  })
-
-  if (isSince(version, '0.3.0'))
-    test('has made an export that this version imports', async () => {
-      const { folder, left } = unpacked<LeftShop>(version, 'export')
-      await using broker = await BrokerProcess.start({ nodeArgs: soonAfter(left) })
-      const importing = runSoonAfter(left, '--connect', broker.tcp, 'log', 'import', join(folder, EXPORT))
-      // The last line of this export is a delayed message, which lacks its time.
-      if (version === '0.3.0') await expect(importing).rejects.toThrow('a delayed message without its time')
-      else await importing
-      // An export has the jobs of queues from 0.6.0 on.
-      await expectShop(broker, isSince(version, '0.6.0') ? left : { ...left, ids: {} }, version !== '0.3.0')
+    await sideBySide({
+      'the single backup': restore(join(folder, 'single')),
+      ...(isSince(version, '0.3.0') && { 'the series': restoreSeries(join(folder, 'series')) }),
     })
-
-  test('has stored contexts that this version uses', async () => {
-    const env = { XDG_CONFIG_HOME: unpacked(version, 'contexts').folder }
-    await using broker = await BrokerProcess.start()
-    await addUser(broker.httpUrl, { ...ROOT, administer: ['#'], publish: ['#'], subscribe: ['#'] })
-    expect(await gomqctl(broker, ['pub', 'parcel'], { env })).toMatchObject({ code: 0 })
-    await using mq = await connect(broker.url, { username: ROOT.name, password: ROOT.password })
-    const retained = await mq.subscribe('orders', { retained: true })
-    expect((await retained.next()).value).toMatchObject({ text: 'parcel' })
-
-    const shown = await gomqctl(broker, ['context', 'show', 'other', '--json'], { env })
-    expect(JSON.parse(shown.stdout).options).toEqual({
-      ...CONTEXTS.other,
-      ...{ connect: 'gomq://a.example:9000,gomq://b.example:9000', http: 'http://a.example:8000' },
-      ...{ topic: ['a/#'], 'session-expiry': '43200' },
-    })
-    // The command parses every stored option that it does not override.
-    const login = ['--username', ROOT.name, '--password', ROOT.password]
-    const flags = ['--context', 'other', '--connect', broker.tcp, '--topic', 'notes', '--qos', '1', ...login]
-    expect(await gomqctl(broker, [...flags, 'pub', 'hello'], { env })).toMatchObject({ code: 0 })
-    expect(await admin(mq).sessions.list().next()).toMatchObject({ value: { clientId: 'me' } })
   })
+})
+
+test.each(releasesWith('export'))('an export of release %s is imported by this version', async (version) => {
+  const { folder, left } = unpacked<LeftShop>(version, 'export')
+  await using broker = await HostedBroker.start(temporaryDirectory(), left)
+  const { code, stderr } = await gomqctlSoonAfter(left, ['log', 'import', join(folder, EXPORT)], broker)
+  expect(code === 0, stderr).toBe(version !== '0.3.0')
+  // The last line of this export is a delayed message, which lacks its time.
+  if (version === '0.3.0') expect(stderr).toContain('a delayed message without its time')
+  // An export has the jobs of queues from 0.6.0 on.
+  await expectShop(broker, isSince(version, '0.6.0') ? left : { ...left, ids: {} }, version !== '0.3.0')
+})
+
+test.each(releasesWith('contexts'))('the contexts of release %s are used by this version', async (version) => {
+  if (isMissing(version, 'contexts')) await writeContexts(version)
+  const env = { XDG_CONFIG_HOME: unpacked(version, 'contexts').folder }
+  await using broker = await HostedBroker.start(temporaryDirectory(), { writtenAtMs: Date.now() })
+  await addUser(broker.httpUrl, { ...ROOT, administer: ['#'], publish: ['#'], subscribe: ['#'] })
+  expect(await gomqctl(broker, ['pub', 'parcel'], { env })).toMatchObject({ code: 0 })
+  await using mq = await connect(broker.url, { username: ROOT.name, password: ROOT.password })
+  const retained = await mq.subscribe('orders', { retained: true })
+  expect((await retained.next()).value).toMatchObject({ text: 'parcel' })
+
+  const shown = await gomqctl(broker, ['context', 'show', 'other', '--json'], { env })
+  expect(JSON.parse(shown.stdout).options).toEqual({
+    ...CONTEXTS.other,
+    ...{ connect: 'gomq://a.example:9000,gomq://b.example:9000', http: 'http://a.example:8000' },
+    ...{ topic: ['a/#'], 'session-expiry': '43200' },
+  })
+  // The command parses every stored option that it does not override.
+  const login = ['--username', ROOT.name, '--password', ROOT.password]
+  const flags = ['--context', 'other', '--connect', broker.tcp, '--topic', 'notes', '--qos', '1', ...login]
+  expect(await gomqctl(broker, [...flags, 'pub', 'hello'], { env })).toMatchObject({ code: 0 })
+  expect(await admin(mq).sessions.list().next()).toMatchObject({ value: { clientId: 'me' } })
 })

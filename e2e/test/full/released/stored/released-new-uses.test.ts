@@ -9,13 +9,9 @@ import { gomqctl } from '../../../support/clients/gomqctl.js'
 import { addUser, ROOT } from '../../../support/clients/users.js'
 import { BrokerProcess } from '../../../support/processes/broker-process.js'
 import { AS_ROOT, finishNewUses, newUsesOf, useGroup, useMqtt } from '../../../support/released/new-uses.js'
-import {
-  EVERYTHING_ARGS,
-  type Everything,
-  expectEverything,
-  soonAfter,
-} from '../../../support/released/one-of-everything.js'
+import { EVERYTHING_ARGS, type Everything, expectEverything } from '../../../support/released/one-of-everything.js'
 import { FACTS, unpack } from '../../../support/released/release.js'
+import { soonAfter } from '../../../support/released/soon-after.js'
 import { temporaryDirectory } from '../../../support/temporary-directory.js'
 
 const PADDING = '.'.repeat(200)

@@ -2,10 +2,10 @@ import { once } from 'node:events'
 import { connect } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
 import { expect, test } from 'vitest'
-import { isSince, releasesSince } from '../../../../releases/versions.js'
+import { isSince } from '../../../../releases/versions.js'
 import { BrokerProcess } from '../../../support/processes/broker-process.js'
-import { type Database, startDatabase } from '../../../support/processes/database.js'
-import { soonAfter } from '../../../support/released/one-of-everything.js'
+import type { Database } from '../../../support/processes/database.js'
+import { HostedBroker } from '../../../support/released/hosted-broker.js'
 import {
   type AddJob,
   echo,
@@ -17,6 +17,10 @@ import {
   workOffWaitingJobs,
 } from '../../../support/released/queue-jobs.js'
 import { isMissing, pack, Release, unpacked } from '../../../support/released/release.js'
+import { sharedDatabase } from '../../../support/released/shared-database.js'
+import { releasesWith } from '../../../support/released/stored-files.js'
+
+const emptyDatabase = sharedDatabase()
 
 const ARCHIVE = 'queues-outbox'
 /** Too large for the broker that gets it first. */
@@ -89,15 +93,15 @@ async function load({ pool }: Database, { sql, rows, writtenAtMs }: LeftOutbox):
   await pool.query("select setval(pg_get_serial_sequence('gomq.gomq_outbox', 'seq'), max(seq)) from gomq.gomq_outbox")
 }
 
-test.for(releasesSince('0.5.0'))(
+test.for(releasesWith('queues-outbox'))(
   'the sent, unsent and refused jobs of queues in an outbox of release %s run once, with their traits',
   async (version, context) => {
-    const database = await startDatabase(context)
+    const database = await emptyDatabase(context)
     const { pool, drained } = database
     if (isMissing(version, ARCHIVE)) await write(version, database)
     const { folder: dataDirectory, left } = unpacked<LeftOutbox>(version, ARCHIVE)
     await load(database, left)
-    await using broker = await BrokerProcess.start({ dataDirectory, nodeArgs: soonAfter(left) })
+    await using broker = await HostedBroker.start(dataDirectory, left)
     await using mq = await connect(broker.url)
     const outbox = createOutbox()
     await outbox.migrate(pool)
@@ -112,7 +116,7 @@ test.for(releasesSince('0.5.0'))(
     await relay.close()
     expect(await states()).toEqual(['queued', 'queued', 'queued', 'delayed', 'blocked', 'cancelled'])
 
-    await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
+    await broker.restart({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS })
     for (const queue of queues) mq.queue(queue).work(echo)
     await workOffWaitingJobs(mq, 'waiting')
     const ends = queues.map((queue) => Promise.all(jobsIn(queue).map((job) => job.result().catch(({ code }) => code))))

@@ -1,16 +1,18 @@
 import { connect } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
-import { missing } from '@gomq/test-support/node'
-import { PostgresServer } from '@gomq/test-support/postgres'
-import pg from 'pg'
-import { expect, onTestFinished, test } from 'vitest'
-import { releasesSince } from '../../../../releases/versions.js'
+import type pg from 'pg'
+import { expect, test } from 'vitest'
+import { isSince } from '../../../../releases/versions.js'
 import { readAll } from '../../../support/clients/read-all.js'
 import { BrokerProcess } from '../../../support/processes/broker-process.js'
-import { inTransaction, quietPool, startDatabase } from '../../../support/processes/database.js'
-import { soonAfter } from '../../../support/released/one-of-everything.js'
+import { inTransaction, quietPool } from '../../../support/processes/database.js'
+import { HostedBroker } from '../../../support/released/hosted-broker.js'
 import { isMissing, pack, Release, unpacked } from '../../../support/released/release.js'
+import { sharedDatabase } from '../../../support/released/shared-database.js'
+import { releasesWith } from '../../../support/released/stored-files.js'
 import { temporaryDirectory } from '../../../support/temporary-directory.js'
+
+const emptyDatabase = sharedDatabase()
 
 const HOUR_MS = 3_600_000
 const TABLES = ['gomq.gomq_outbox', 'gomq.gomq_handled']
@@ -39,6 +41,7 @@ async function write(version: string, pool: pg.Pool): Promise<void> {
   const cancelled = await outbox.add(tx, 'billing', 'bills', 'cancelled', { delayMs: HOUR_MS })
   await outbox.cancel(tx, cancelled)
   await outbox.once(tx, HANDLED, { group: 'billing' })
+  if (isSince(version, '0.13.0')) await outbox.once(tx, HANDLED, { group: 'billing', step: 'paid' })
   await tx.query('commit')
   tx.release()
   const rows: Record<string, unknown[]> = {}
@@ -65,17 +68,14 @@ async function load(version: string, pool: pg.Pool): Promise<LeftOutbox> {
   return left
 }
 
-test.for(releasesSince('0.4.0'))(
+test.for(releasesWith('outbox'))(
   'the relay of this version sends the rows that the outbox of release %s has left',
-  async (version, { skip }) => {
-    if (missing('postgres') !== undefined) skip(missing('postgres'))
-    const server = await PostgresServer.start()
-    const pool = new pg.Pool({ connectionString: server.url }).on('error', () => {})
-    onTestFinished(() => pool.end().then(() => server.close()))
+  async (version, context) => {
+    const { pool } = await emptyDatabase(context)
     if (isMissing(version, 'outbox')) await write(version, pool)
     const left = await load(version, pool)
 
-    await using broker = await BrokerProcess.start({ nodeArgs: soonAfter(left) })
+    await using broker = await HostedBroker.start(temporaryDirectory(), left)
     await using mq = await connect(broker.url)
     // The database has today's time, which may be years after the rows were written.
     const outbox = createOutbox({ onceKeepMs: 1e6 * HOUR_MS })
@@ -97,12 +97,14 @@ test.for(releasesSince('0.4.0'))(
     const tx = await pool.connect()
     await tx.query('begin')
     expect(await outbox.once(tx, HANDLED, { group: 'billing' }), 'it was handled before').toBe(false)
+    const isNew = await outbox.once(tx, HANDLED, { group: 'billing', step: 'paid' })
+    expect(isNew, 'a step has its own note').toBe(!isSince(version, '0.13.0'))
     tx.release(true)
   },
 )
 
 test('the tables of release 0.4.0 are upgraded while a relay runs, and work until then', async (context) => {
-  const { server, pool, drained } = await startDatabase(context)
+  const { server, pool, drained } = await emptyDatabase(context)
   await using broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)
   const outbox = createOutbox()
