@@ -10,12 +10,13 @@ import type { Clock, ScheduledCall } from './clock.js'
 import { bootstrapCluster, type ClusterBootstrap } from './cluster-bootstrap.js'
 import { type ClusterRecovery, recoverCluster } from './cluster-recovery.js'
 import { statusOf } from './cluster-status.js'
-import type { BrokerAddresses } from './cluster-view.js'
+import type { BrokerAddresses, ClusterView } from './cluster-view.js'
 import { CompactionReports } from './compaction-reports.js'
 import type { Coordinator } from './coordinator.js'
 import { CoordinatorPoller } from './coordinator-poller.js'
 import { answerFetch, copySources, type WatchedLog } from './copy-fetch.js'
 import { compactionOf } from './core/compaction.js'
+import { tooOldError, tooOldWarning } from './core/old-brokers.js'
 import type { LinkId, Ready } from './core/ready.js'
 import { Replica } from './core/replica.js'
 import { leftInSyncSet } from './leaving.js'
@@ -24,7 +25,7 @@ import { isOutOfSpace, isRefused, type LogChange, LogChanges } from './log-chang
 import type { Outage, ReplicaMessage } from './messages.js'
 import { type OutageFacts, outageOf } from './outage.js'
 import { probe } from './probe.js'
-import { readableLevelOf, tooOldError } from './readable-level.js'
+import { readableLevelOf } from './readable-level.js'
 import type { ReplicaLog, ReplicaRecord, ReplicaRecordStore, SnapshotStore } from './replica-log.js'
 import type { ClusterStatus, ReplicaRole, Replication, ReplicationHandler } from './replication.js'
 import { SnapshotSending } from './snapshot-transfer.js'
@@ -97,6 +98,8 @@ export class ClusterReplication implements Replication {
   #tick: ScheduledCall | undefined
   /** Why this broker has not started the cluster with its log yet. */
   #bootstrapWait: string | undefined
+  /** The warning about brokers that are too old, once it is logged. */
+  #tooOldWarning: string | undefined
   #isPumping = false
   #isOver = false
   #resigned: (() => void) | undefined
@@ -257,13 +260,19 @@ export class ClusterReplication implements Replication {
       }),
       newUuid: () => this.#newUuid(),
       pump: () => this.#pump(),
-      onFirstView: (view) => {
-        const error = tooOldError(view, id)
-        if (error !== undefined) this.#fail(error)
-      },
+      onView: (view, isFirst) => this.#checkVersions(view, isFirst),
     })
     this.#rounds.start()
     this.#tick = clock.schedule(TICK_MS, () => this.#handleTick())
+  }
+
+  #checkVersions(view: ClusterView, isStarting: boolean): void {
+    const { id, onWarning } = this.#options
+    const error = tooOldError(view, id, isStarting)
+    if (error !== undefined) return this.#fail(error)
+    const warning = tooOldWarning(view, id)
+    if (warning !== undefined && warning !== this.#tooOldWarning) onWarning?.(warning)
+    this.#tooOldWarning = warning
   }
 
   /** The feature levels as the broker registers them. */

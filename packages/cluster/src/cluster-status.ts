@@ -2,6 +2,7 @@ import { type Epoch, FEATURE_LEVEL_MIN, type Offset } from '@gomq/protocol'
 import type { BrokerAddresses, ClusterView, Replica as Copy, RegisteredBroker } from './cluster-view.js'
 import { weaknessOf } from './core/disk-condition.js'
 import { absentMembersOf } from './core/members.js'
+import { tooOldWarning } from './core/old-brokers.js'
 import type { LinkId } from './core/ready.js'
 import type { Replica } from './core/replica.js'
 import { includesReplica, isSameReplica } from './core/same-replica.js'
@@ -41,7 +42,13 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
     brokers,
     outage,
     ...(isWithoutEtcd && { isWithoutEtcd }),
-    problem: outage?.reason ?? etcdProblem ?? warningOf(replica) ?? absence ?? weakDisksOf(replica),
+    problem:
+      outage?.reason ??
+      etcdProblem ??
+      tooOldWarning(view, facts.id) ??
+      warningOf(replica) ??
+      absence ??
+      weakDisksOf(replica),
   }
 }
 

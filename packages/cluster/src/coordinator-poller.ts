@@ -20,8 +20,8 @@ export interface RoundsOptions {
   newUuid(): string
   /** Executes the replica's actions; called after each input. */
   pump(): void
-  /** Called with the first view, before the replica gets it. */
-  onFirstView(view: ClusterView): void
+  /** Called with each view, before the replica gets it. */
+  onView(view: ClusterView, isFirst: boolean): void
 }
 
 /** Shortest pause between two rounds, even if a round fails at once. */
@@ -219,7 +219,7 @@ export class CoordinatorPoller {
     try {
       const view = await this.#options.coordinator.read()
       this.#failedSinceMs = undefined
-      if (!this.#hasView) this.#options.onFirstView(view)
+      this.#options.onView(view, !this.#hasView)
       this.#hasView = true
       this.#see(view, floor)
       return view

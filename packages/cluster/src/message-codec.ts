@@ -180,13 +180,10 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
   }
 }
 
-/** A broker of 0.12.0 reports its disk only if `hello` ends with this, and asks for promises only if `welcome` does. */
-const SUPPORTED = 1
-
 function fieldsOf(message: ReplicaMessage): unknown[] {
   switch (message.kind) {
     case 'hello':
-      return [message.clusterUuid, message.id, message.storeId, message.epoch, SUPPORTED]
+      return [message.clusterUuid, message.id, message.storeId, message.epoch]
     case 'welcome':
       return [
         message.id,
@@ -197,7 +194,6 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
         message.appliedOffset,
         flat(message.epochStarts),
         message.isBehind ? 1 : 0,
-        SUPPORTED,
       ]
     case 'refuse':
       return [message.epoch, message.reason]

@@ -1,6 +1,7 @@
-import { FEATURE_LEVEL_MIN, FEATURE_LEVEL_WRITTEN_MIN, GomqError, type ReadableLevel } from '@gomq/protocol'
+import { FEATURE_LEVEL_MIN, type ReadableLevel } from '@gomq/protocol'
 import type { ClusterView, RegisteredBroker } from './cluster-view.js'
 import { type AbsentMember, absentMembersOf } from './core/members.js'
+import { namesOf } from './core/old-brokers.js'
 
 type Running = Pick<RegisteredBroker, 'id' | 'version' | 'featureLevelMax'>
 
@@ -22,25 +23,6 @@ export function readableLevelOf(view: ClusterView | undefined, self: Running): R
 /** The highest feature level that all these brokers allow. The first release announces none. */
 export function levelOf(...brokers: readonly Pick<Running, 'featureLevelMax'>[]): number {
   return Math.min(...brokers.map(({ featureLevelMax }) => featureLevelMax ?? FEATURE_LEVEL_MIN))
-}
-
-/**
- * The error for a broker that would join beside running brokers that cannot read what it writes as a leader. A broker
- * that is held or absent is no obstacle: the first reads more than it allows, and the second stops when it returns.
- */
-export function tooOldError({ brokers }: ClusterView, selfId: string): GomqError | undefined {
-  const old = brokers.filter(
-    (broker) => broker.id !== selfId && (broker.featureLevelReadable ?? levelOf(broker)) < FEATURE_LEVEL_WRITTEN_MIN,
-  )
-  if (old.length === 0) return undefined
-  return new GomqError(
-    'UNSUPPORTED_VERSION',
-    `this version cannot run beside ${namesOf(old)}; upgrade the cluster to 0.12.0 first, or stop all brokers and then start them with this version. A broker that was killed counts as running until its lease in etcd ends`,
-  )
-}
-
-function namesOf(brokers: readonly Running[]): string {
-  return brokers.map(({ id, version }) => `${id} (@gomq/broker ${version})`).join(', ')
 }
 
 function limitOfRunning(brokers: readonly Running[]): ReadableLevel {

@@ -39,8 +39,8 @@ test('a spare broker counts, because it may have to replace another at any time'
 
 test.each([
   { version: '0.1.0' },
-  { version: '0.10.0', featureLevelMax: 10 },
-  { version: '0.10.0', featureLevelMax: 3, featureLevelReadable: 10 },
+  { version: '0.12.0', featureLevelMax: 11 },
+  { version: '0.12.0', featureLevelMax: 10, featureLevelReadable: 11 },
 ])('a broker does not start beside %j, and those that run already go on', async (levels) => {
   const { clock, coordinator, start, failures } = world()
   const [a] = ['a', 'b'].map((id) => start(id))
@@ -51,7 +51,9 @@ test.each([
   expect([a!.node.replication.readableLevel.level, failures]).toEqual([levels.featureLevelMax ?? 1, []])
   start('d')
   await clock.run(1500)
-  expect(failures).toEqual([expect.stringContaining(`cannot run beside c (@gomq/broker ${levels.version}); upgrade`)])
+  expect(failures).toEqual([
+    expect.stringContaining(`cannot run beside c (@gomq/broker ${levels.version}); upgrade the cluster to 0.13.0`),
+  ])
   expect(
     coordinator.store
       .view()
@@ -71,6 +73,29 @@ test('a broker starts beside one that is only held at a low level, and beside it
   start('a')
   await clock.run(1500)
   expect(failures).toEqual([])
+})
+
+test('a broker that is too old and returns does not get in sync until it is upgraded, and the leader says why', async () => {
+  const { clock, coordinator, leader, others, start, failures } = await cluster()
+  const { id } = others[0]!.node
+  const isInSync = () => coordinator.store.view().inSync!.members.some((member) => member.id === id)
+  const disk = others[0]!.crash()
+  await clock.run(10_000)
+  const old = start(id, disk, undefined, undefined, undefined, id, 11)
+  await clock.run(20_000)
+  expect([isInSync(), leader.node.isServing, failures]).toEqual([false, true, []])
+  expect(leader.node.replication.status.problem).toMatch(new RegExp(`^too old .*: ${id} .*; upgrade each to 0.13.0`))
+  start(id, old.crash(), undefined, 11)
+  await clock.run(20_000)
+  expect([isInSync(), leader.node.replication.status.problem, failures]).toEqual([true, undefined, []])
+})
+
+test('a running broker ends if its leader is too old', async () => {
+  const { clock, coordinator, leader, failures } = await cluster()
+  const registered = coordinator.store.view().brokers.find(({ id }) => id === leader.node.id)!
+  void coordinator.client(clock).register({ ...registered, version: '0.12.0', featureLevelMax: 11 }, 60_000)
+  await clock.run(1500)
+  expect(failures).toEqual(Array(2).fill(expect.stringContaining(`beside ${leader.node.id} (@gomq/broker 0.12.0)`)))
 })
 
 test('an absent broker that has last run a release before 0.10.0 counts as one of the first release', async () => {

@@ -7,6 +7,9 @@ export const FEATURE_LEVEL_WRITTEN_MIN = 11
 /** From this feature level on, the lease of an HTTP worker may be one for a prefetched message. */
 export const FEATURE_LEVEL_HTTP_PREFETCH = 12
 
+/** A broker that reads less is older than the previous release, so it cannot be in a cluster with this version. */
+export const FEATURE_LEVEL_OF_PEERS_MIN = 12
+
 /**
  * For each feature level from 1 on: the first release that can read such logs. A release raises the level by one if it
  * adds any kinds of control records, batch attributes or packets between brokers (docs/decisions/0031).

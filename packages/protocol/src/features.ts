@@ -1,5 +1,5 @@
 /**
- * The features that every client asks for in CONNECT. A broker refuses a client that lacks one of them.
+ * The features that mark a native client in CONNECT.
  * docs/internals/protocol.md says what they stand for.
  */
 export const STANDARD_FEATURES: readonly string[] = [
@@ -36,5 +36,5 @@ export const STANDARD_FEATURES: readonly string[] = [
   'long-deliveries',
 ]
 
-/** The features that this release's broker grants. Its client asks for all, and leaves a broker that lacks one. */
+/** The features that a broker grants. A broker and a native client each refuse a peer that lacks one. */
 export const CURRENT_FEATURES: readonly string[] = [...STANDARD_FEATURES, 'subcodes']

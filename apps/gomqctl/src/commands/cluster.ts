@@ -112,8 +112,7 @@ async function printCluster(
   if (!isCluster(cluster)) throw noBroker(globals, 'it shows no cluster')
   await print(`${globals.json ? JSON.stringify(cluster) : pageText(columnsOf(cluster), cluster.brokers, false)}\n`)
   if (change !== undefined) reporter.report(change)
-  // Brokers of the first release do not send `publishes`.
-  const { trouble, leaderId, publishes = 'taken' } = cluster
+  const { trouble, leaderId, publishes } = cluster
   if (trouble !== null) reporter.warn(printable(trouble))
   if (leaderId !== null && publishes === 'taken') return
   if (trouble === null) reporter.warn('nobody leads')

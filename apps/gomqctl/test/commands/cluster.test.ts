@@ -10,6 +10,7 @@ const CLUSTER = {
   featureLevel: 1,
   leaderId: 'b1',
   trouble: null,
+  publishes: 'taken',
   brokers: [
     {
       ...{ id: 'b1', role: 'leader', addresses: ADDRESSES, isInSync: true, logEndOffset: 13, lag: 0 },

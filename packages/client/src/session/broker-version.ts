@@ -1,15 +1,12 @@
 import { GomqError } from '@gomq/protocol'
 
 /** The minor version of the first broker that has all `CURRENT_FEATURES`, and makes no change in any dry run. */
-export const MINOR_MIN = 13
+const MINOR_MIN = 13
 
-/** The admin client also works with the previous release, because operators need it during an upgrade. */
-export const ADMIN_MINOR_MIN = 12
-
-/** Whether a broker of this version is older than `0.minorMin.0`. A text that is not a version is not. */
-export function isOldVersion(version: string, minorMin: number): boolean {
+/** Whether a broker of this version is older than this client needs. A text that is not a version is not. */
+export function isOldVersion(version: string): boolean {
   const [, minor] = /^0\.(\d+)\./.exec(version) ?? []
-  return Number(minor) < minorMin
+  return Number(minor) < MINOR_MIN
 }
 
 /**
@@ -18,8 +15,8 @@ export function isOldVersion(version: string, minorMin: number): boolean {
  * @param broker   names it, as in "the broker at host:9000"
  * @param version  undefined: it is not known
  */
-export function oldBrokerError(broker: string, version: string | undefined, minorMin: number = MINOR_MIN): GomqError {
+export function oldBrokerError(broker: string, version: string | undefined): GomqError {
   const age = version === undefined ? 'is too old' : `has version ${version}`
-  const message = `${broker} ${age}, and this client needs 0.${minorMin}.0 or newer; upgrade the brokers first`
+  const message = `${broker} ${age}, and this client needs 0.${MINOR_MIN}.0 or newer; upgrade the brokers first`
   return new GomqError('UNSUPPORTED_VERSION', message)
 }

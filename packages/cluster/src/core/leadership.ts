@@ -19,6 +19,7 @@ import type { LastLeader } from './last-leader.js'
 import type { LeaderLease } from './lease.js'
 import type { LogView } from './log-view.js'
 import { absentMembersOf, isTaken } from './members.js'
+import { isTooOld } from './old-brokers.js'
 import type { OwnDisk } from './own-disk.js'
 import type { Emit, LinkId } from './ready.js'
 import { includesReplica, isSameReplica } from './same-replica.js'
@@ -487,7 +488,9 @@ export class Leadership {
   }
 
   #linkToMembers(view: ClusterView, nowMs: number): void {
-    for (const broker of view.brokers) this.#linkTo(broker, broker.addresses.replication, nowMs)
+    // Without an address, a broker that is too old never gets in sync, so it cannot become the leader.
+    for (const broker of view.brokers)
+      this.#linkTo(broker, isTooOld(broker) ? undefined : broker.addresses.replication, nowMs)
     // A broker without a lease may only have lost the coordinator.
     for (const { id, mark } of absentMembersOf(view))
       if (mark?.address !== undefined && !this.#followers.has(id) && !isTaken(view, mark.address))
@@ -500,7 +503,7 @@ export class Leadership {
       }
   }
 
-  #linkTo({ id, storeId }: Replica, address: string, nowMs: number): void {
+  #linkTo({ id, storeId }: Replica, address: string | undefined, nowMs: number): void {
     if (id === this.#context.self.id) return
     const replica = { id, storeId }
     let follower = this.#followers.get(replica.id)

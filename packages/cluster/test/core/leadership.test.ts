@@ -1,5 +1,5 @@
 import type { ClusterView, LeaderKey } from '@gomq/cluster'
-import type { Epoch, Offset } from '@gomq/protocol'
+import { type Epoch, FEATURE_LEVEL_MAX, type Offset } from '@gomq/protocol'
 import { describe, expect, it } from 'vitest'
 import { LastLeader } from '../../src/core/last-leader.js'
 import { Leadership } from '../../src/core/leadership.js'
@@ -12,7 +12,13 @@ const a = { id: 'a', storeId: 'a1' }
 const b = { id: 'b', storeId: 'b1' }
 const c = { id: 'c', storeId: 'c1' }
 const key: LeaderKey = { ...a, epoch: 4 as Epoch, addresses: addresses('a'), createRevision: 20 }
-const broker = (copy: typeof a) => ({ ...copy, addresses: addresses(copy.id), version: '', isEmpty: false })
+const broker = (copy: typeof a) => ({
+  ...copy,
+  addresses: addresses(copy.id),
+  version: '',
+  featureLevelMax: FEATURE_LEVEL_MAX,
+  isEmpty: false,
+})
 const view: ClusterView = {
   coordinatorId: 'etcd',
   revision: 20,

@@ -38,6 +38,8 @@ export interface NodeOptions {
   readonly onFailure: (error: Error) => void
   readonly recovery?: Omit<ClusterRecovery, 'skipOffsets'> | undefined
   readonly bootstrapId?: string | undefined
+  /** Lets it act as another release. */
+  readonly featureLevelMax?: number | undefined
   readonly featureLevelHeld?: number | undefined
 }
 
@@ -103,6 +105,7 @@ export class Node implements ReplicationHandler {
       id,
       addresses: { tcp: `${id}:9000`, http: `${id}:8000`, replication: options.address ?? id },
       version: '0.0.0',
+      ...(options.featureLevelMax !== undefined && { featureLevelMax: options.featureLevelMax }),
       featureLevelHeld: options.featureLevelHeld,
       replicas: options.replicas,
       leaseMs: 5000,

@@ -23,6 +23,7 @@ export function world(bootstrapId?: string) {
     /** Changes the messages that the broker receives. */
     received: MessageChange = sameMessage,
     address: string = id,
+    featureLevelMax?: number,
   ) => {
     const own = new ProcessClock(clock)
     const client = coordinator.client(own)
@@ -43,6 +44,7 @@ export function world(bootstrapId?: string) {
       onFailure,
       recovery,
       featureLevelHeld,
+      featureLevelMax,
       bootstrapId,
     })
     node.replication.start()

@@ -1,4 +1,4 @@
-import { STANDARD_FEATURES } from '../features.js'
+import { CURRENT_FEATURES } from '../features.js'
 import { type ConnectPacket, connectPacketWith } from '../packets/connect.js'
 
 /** Creates the CONNECT of a test client that keeps its session. `fields` replace the defaults. */
@@ -6,7 +6,7 @@ export function connectPacket(fields: Partial<ConnectPacket> = {}): ConnectPacke
   return connectPacketWith({ agent: 'test', cleanSession: false, sessionExpirySec: 604_800, ...fields })
 }
 
-/** Like {@link connectPacket}, with the standard features beside those of `fields`, as a broker's native port asks. */
+/** Like {@link connectPacket}, with the current features beside those of `fields`, as a broker's native port asks. */
 export function nativeConnectPacket({ features = [], ...fields }: Partial<ConnectPacket> = {}): ConnectPacket {
-  return connectPacket({ ...fields, features: [...STANDARD_FEATURES, ...features] })
+  return connectPacket({ ...fields, features: [...CURRENT_FEATURES, ...features] })
 }

@@ -1,4 +1,4 @@
-// Texts that must not change, because stored data has them or clients of 0.12.0 read them. Add none: give a new case a
+// Texts that must not change, because stored data has them or programs read them. Add none: give a new case a
 // code or a subcode. `released-texts.test.ts` pins each text, also those that other files write.
 
 /**

@@ -11,16 +11,7 @@ const PINNED: [text: string, ...files: string[]][] = [
   ['`its child ', 'packages/engine/src/jobs/flows/child-failure.ts'],
   ["['the connection to the consumer was lost', 'the consumer gave no sign of life for']", LIST],
   ["'its lease ended before the consumer settled or extended it'", LIST],
-  ['`the output of the job would have', 'packages/engine/src/jobs/output/output-writes.ts'],
-  ['so the output is not stored', 'packages/engine/src/jobs/output/output-writes.ts'],
   ['}]: ', 'packages/api/src/parts/job-list.ts'],
-  [
-    'try again later',
-    'apps/broker/src/node/http/fields/request-memory.ts',
-    'apps/broker/src/node/http/leader-proxy.ts',
-    'apps/broker/src/node/http/waiting-requests.ts',
-    'packages/engine/src/state/tables.ts',
-  ],
   ["groupDeleted: 'its group was deleted'", 'packages/protocol/src/jobs/cancel-reasons.ts'],
   ['/^(\\w+): (.*)$/s', 'packages/postgres/src/tracked-job.ts'],
 ]

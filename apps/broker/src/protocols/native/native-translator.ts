@@ -1,5 +1,6 @@
 import {
   CONNECT_FRAME_BYTES_MAX,
+  CURRENT_FEATURES,
   decodePacket,
   type ErrorCode,
   encodeUtf8,
@@ -10,7 +11,6 @@ import {
   type Packet,
   PacketType,
   REASON_LENGTH_MAX,
-  STANDARD_FEATURES,
 } from '@gomq/protocol'
 import type { Translator } from '../protocol.js'
 import { FrameWriter } from './frame-writer.js'
@@ -97,12 +97,12 @@ export class NativeTranslator implements Translator {
 
 const HTTP_REFUSAL = 'HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\nconnection: close\r\n\r\n'
 
-/** @throws GomqError UNSUPPORTED_VERSION  the client lacks a feature that the engine takes for granted */
+/** @throws GomqError UNSUPPORTED_VERSION  the client lacks a feature that the previous release's client has */
 function checkRelease(features: readonly string[]): void {
-  if (!STANDARD_FEATURES.every((name) => features.includes(name)))
+  if (!CURRENT_FEATURES.every((name) => features.includes(name)))
     throw new GomqError(
       'UNSUPPORTED_VERSION',
-      'this client is older than 0.12.0, and the broker does not serve it; upgrade the client (gomq, @gomq/client or gomqctl)',
+      'this client is older than 0.13.0, and the broker does not serve it; upgrade the client (gomq, @gomq/client or gomqctl) to 0.13.0 or newer',
     )
 }
 

@@ -1,4 +1,4 @@
-import { concatBytes, encodeFrame, type Packet, PacketType, STANDARD_FEATURES } from '@gomq/protocol'
+import { CURRENT_FEATURES, concatBytes, encodeFrame, type Packet, PacketType } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { NativeTranslator } from '../../../src/protocols/native/native-translator.js'
@@ -18,10 +18,11 @@ test('only a transaction may have the size of a bulk', () => {
   expect(() => read({ type: PacketType.PUBLISH, requestId: 1, batch }, 400_000)).toThrow('the limit is 262145')
 })
 
-test('a client that lacks a standard feature is told to upgrade', () => {
+test('a client that lacks a feature is told to upgrade', () => {
   const connect = (features: readonly string[]) => read(connectPacket({ features: [...features] }))
-  expect(connect([...STANDARD_FEATURES, 'of-a-later-release'])).toBe(PacketType.CONNECT)
-  for (const features of [[], STANDARD_FEATURES.slice(0, -1), STANDARD_FEATURES.slice(1)])
+  const withoutSubcodes = CURRENT_FEATURES.filter((name) => name !== 'subcodes')
+  expect(connect([...CURRENT_FEATURES, 'of-a-later-release'])).toBe(PacketType.CONNECT)
+  for (const features of [[], withoutSubcodes, CURRENT_FEATURES.slice(1)])
     expect(() => connect(features)).toThrow(
       expect.objectContaining({ code: 'UNSUPPORTED_VERSION', message: expect.stringContaining('upgrade the client') }),
     )

@@ -1,6 +1,6 @@
 import { ERROR_TABLE, type ErrorCode, GomqError, knownSubcode } from '@gomq/protocol'
 import { CertificateError } from '@gomq/protocol/node'
-import { ADMIN_MINOR_MIN, oldBrokerError } from '../../session/broker-version.js'
+import { oldBrokerError } from '../../session/broker-version.js'
 import type { AdminAddress } from './admin-address.js'
 
 /** How a user gives an address, as the end of a sentence in errors: `with --http host:port`. */
@@ -68,7 +68,7 @@ export class AdminFailures {
 
   /** The error for a broker that is too old. @param version  undefined: it is not known */
   tooOld(version: string | undefined): GomqError {
-    return oldBrokerError(`the broker at ${this.#address.text}`, version, ADMIN_MINOR_MIN)
+    return oldBrokerError(`the broker at ${this.#address.text}`, version)
   }
 
   /** The error for a server that does not speak the native protocol. */

@@ -12,7 +12,7 @@ import {
   requestOf,
 } from '@gomq/api'
 import { GomqError, type PlainCredentials, type TlsCredentials } from '@gomq/protocol'
-import { ADMIN_MINOR_MIN, isOldVersion, MINOR_MIN } from '../../session/broker-version.js'
+import { isOldVersion } from '../../session/broker-version.js'
 import { asRepeatable, repeatAdvice } from '../../session/repeatable.js'
 import { abortError, onAbort } from '../abort.js'
 import { after } from '../timer.js'
@@ -228,20 +228,14 @@ export class AdminTransport {
   /** Asks for the version of the broker at an address, until it has told one that is new enough. */
   async #checkVersion(attempt: Attempt): Promise<void> {
     const { call, address } = attempt
-    const isDry = call.key === undefined && call.request.method !== 'GET'
-    if ((checkedAddresses.has(address.text) && !isDry) || call.operation === OPERATIONS.getVersion) return
+    if (checkedAddresses.has(address.text) || call.operation === OPERATIONS.getVersion) return
     const probe = { method: 'GET', url: OPERATIONS.getVersion.path, headers: this.#headers }
     const { status, body } = await this.#send(attempt, probe)
     // After any other refusal, the call itself gets the error that fits it.
     if (status === 401 || status > 501) throw this.#failuresOf(address).ofAnswer(status, body)
     const version: unknown = Object(body).gomq
     if (typeof version !== 'string') return
-    if (isOldVersion(version, ADMIN_MINOR_MIN)) throw this.#failuresOf(address).tooOld(version)
-    if (isDry && isOldVersion(version, MINOR_MIN))
-      throw new GomqError(
-        'UNSUPPORTED_VERSION',
-        `the broker at ${address.text} has version ${version}, and a dry run needs 0.${MINOR_MIN}.0 or newer; upgrade the brokers first`,
-      )
+    if (isOldVersion(version)) throw this.#failuresOf(address).tooOld(version)
     checkedAddresses.add(address.text)
   }
 

@@ -19,31 +19,22 @@ async function brokerOf(version: string) {
   return { broker, transport }
 }
 
-test.for(['0.2.0', '0.11.0'])('a broker of %s gets no call, until it is upgraded', async (version) => {
+test.for(['0.2.0', '0.12.0'])('a broker of %s gets no call, until it is upgraded', async (version) => {
   const { broker, transport } = await brokerOf(version)
   const refusal = {
     code: 'UNSUPPORTED_VERSION',
     retriable: false,
-    message: expect.stringContaining(`${version}, and this client needs 0.12.0 or newer; upgrade the brokers first`),
+    message: expect.stringContaining(`${version}, and this client needs 0.13.0 or newer; upgrade the brokers first`),
   }
   await expect(transport().call('listQueues', {})).rejects.toMatchObject(refusal)
   await expect(transport().call('purgeGroup', { name: 'g' })).rejects.toMatchObject(refusal)
   expect(await transport().call('getVersion', {})).toEqual({ gomq: version })
   expect(broker.requests).toEqual(Array(3).fill('GET /version'))
-  broker.version = '0.12.0'
+  broker.version = '0.13.0'
   expect(await transport().call('listQueues', {})).toEqual({ items: [] })
 })
 
-test('a broker of 0.12.0 gets no dry run, because it would make some changes', async () => {
-  const { broker, transport } = await brokerOf('0.12.0')
-  await transport().call('listQueues', {})
-  await expect(transport().call('setRole', { name: 'r', dryRun: true })).rejects.toMatchObject({
-    code: 'UNSUPPORTED_VERSION',
-  })
-  expect(broker.requests).toEqual(['GET /version', 'GET /v1/queues', 'GET /version'])
-})
-
-test.for(['0.12.0', '0.100.0', '1.0.0'])('a broker of %s is asked for its version only once', async (version) => {
+test.for(['0.13.0', '0.100.0', '1.0.0'])('a broker of %s is asked for its version only once', async (version) => {
   const { broker, transport } = await brokerOf(version)
   await transport().call('listQueues', {})
   await transport().call('listQueues', {})

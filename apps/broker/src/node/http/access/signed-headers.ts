@@ -18,12 +18,10 @@ export class SignedHeaders {
 
   /** The text of a header; undefined if it is missing or not signed for this request. */
   read(request: Signed, header: string): string | undefined {
-    const [encoded = '', ...proofs] = String(request.headers[header] ?? '').split('.')
+    const [encoded = '', proof = ''] = String(request.headers[header] ?? '').split('.')
     if (encoded === '' || !this.hasSecret) return undefined
     const text = Buffer.from(encoded, 'base64url').toString()
-    const expected = this.#proofOf(request, header, text)
-    // If the secret's file has white space around it, a broker of 0.12.0 first sends an HMAC with that white space.
-    return isSame(expected, proofs.at(-1) ?? '') ? text : undefined
+    return isSame(this.#proofOf(request, header, text), proof) ? text : undefined
   }
 
   /** The header with this text, for a request that is forwarded; no header without a text. */

@@ -35,12 +35,6 @@ test('the client counts at another broker with the same secret, for the same req
   expect(seen('s', { 'gomq-from': 'a', 'gomq-certificate': headers['gomq-client'] })).toMatchObject(unproved)
 })
 
-test('the second HMAC counts, which a broker of 0.12.0 sends if its secret has white space around it', () => {
-  const headers = headersOf('s')
-  const certificate = headers['gomq-certificate']!.replace('.', '.other.')
-  expect(seen('s', { ...headers, 'gomq-certificate': certificate }).name).toBe(NAME)
-})
-
 test('without a secret nothing is signed, and no signature is accepted', () => {
   expect(headersOf('')).toEqual({ 'gomq-from': CLIENT.address, 'gomq-host': 'mq.example' })
   expect(seen('', { ...headersOf('s'), 'gomq-certificate': 'YQ.' })).toMatchObject({ client: MEMBER, name: undefined })
