@@ -1,6 +1,5 @@
 import { type GomqClient, type QueueJob, connect as today } from '@gomq/client'
 import { expect } from 'vitest'
-import { reaches } from '../clients/job-world.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import type { HostedBroker } from './hosted-broker.js'
 import { HOUR_MS, jobsOf } from './queue-jobs.js'
@@ -58,7 +57,7 @@ export async function expectAccounts(broker: HostedBroker): Promise<void> {
     expect(await runOne(mq, `${half}/polls`, () => {}), half).toBe('behind')
 
     await runOne(mq, `${half}/right`, waitsFor(`${half}/left`, 'a'))
-    await reaches(mq.queue(`${half}/right`).find('one'), { state: 'dead' })
+    await expect.poll(() => mq.queue(`${half}/right`).find('one').status()).toMatchObject({ state: 'dead' })
   }
 }
 
@@ -74,10 +73,10 @@ async function pollOnce(mq: GomqClient, half: string): Promise<void> {
     job.suspend({ children, onChildFailure: 'run', exclusive: false }),
   )
   expect(ran, half).toBe('polling')
-  await reaches(mq.queue(`${half}/polls`).find('one'), { state: 'blocked' })
+  await expect.poll(() => mq.queue(`${half}/polls`).find('one').status()).toMatchObject({ state: 'blocked' })
   const timer = (await jobsOf(mq, `${half}/timers`)).find(({ state }) => state === 'delayed')!
   await mq.queue(`${half}/timers`).job(timer.id).cancel()
-  await reaches(mq.queue(`${half}/polls`).find('one'), { state: 'queued' })
+  await expect.poll(() => mq.queue(`${half}/polls`).find('one').status()).toMatchObject({ state: 'queued' })
 }
 
 /** Runs the next job of a queue. @returns its value */

@@ -8,11 +8,16 @@ import { SOON_MS } from './soon-after.js'
 
 const HOST = fileURLToPath(new URL('./broker-host.mjs', import.meta.url))
 
+/** Each broker runs too briefly to win back the time of V8's best compiler, or of its collector's threads. */
+const HOST_FLAGS = ['--no-turbofan', '--no-parallel-scavenge', '--initial-old-space-size=96']
+
 /** A little less than three hours, so that the clock does not go back at a restart after these. */
 const LEAP_MS = 170 * 60_000
 
 /** After its start, a broker waits for the workers and the clients of wills that were connected. That is skipped. */
 const RETURN_MS = 6_000
+
+const STOP_MS_MAX = 10_000
 
 /** A host ends when it has had no broker for this long. */
 const IDLE_MS = 20_000
@@ -93,8 +98,16 @@ export class HostedBroker {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#host.call('stop')
-    this.#host.release()
+    // The test has no more use for the data, so a slow stop only costs it this host.
+    const late = setTimeout(() => this.#host.end(), STOP_MS_MAX)
+    try {
+      await this.#host.call('stop')
+      if (!this.#host.isEnded) this.#host.release()
+    } catch (error) {
+      if (!this.#host.isEnded) throw error
+    } finally {
+      clearTimeout(late)
+    }
   }
 
   async #start(): Promise<void> {
@@ -116,7 +129,7 @@ class Host {
   /** What it has printed since it was taken. */
   stderr = ''
   readonly #child = fork(HOST, {
-    ...{ execPath: nodeProgram(), execArgv: [], serialization: 'advanced' },
+    ...{ execPath: nodeProgram(), execArgv: HOST_FLAGS, serialization: 'advanced' },
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   })
   #answer = Promise.withResolvers<unknown>()
@@ -134,6 +147,11 @@ class Host {
       this.#answer = { ...this.#answer, promise: Promise.reject(error) }
       this.#answer.promise.catch(() => {})
     })
+  }
+
+  /** Whether {@link end} was called. */
+  get isEnded(): boolean {
+    return this.#child.killed
   }
 
   static take(): Host {
@@ -155,11 +173,12 @@ class Host {
   }
 
   release(): void {
-    const end = () => {
-      Host.#idle.delete(this)
-      this.#child.kill()
-    }
-    Host.#idle.set(this, setTimeout(end, IDLE_MS).unref())
+    Host.#idle.set(this, setTimeout(() => this.end(), IDLE_MS).unref())
+  }
+
+  end(): void {
+    Host.#idle.delete(this)
+    this.#child.kill('SIGKILL')
   }
 }
 

@@ -79,6 +79,7 @@ export class UpgradeLoad {
     ]
     /** @returns the output, if the broker has acknowledged the command */
     const gomqctl = async (...args: string[]) => {
+      if (!this.#isAwaited) await sleep(GOMQCTL_PAUSE_MS)
       const { code, stdout, stderr } = await gomqctlProcess(brokers, args, options)
       if (code !== 0) expect(UNAVAILABLE, stderr).toContain(code)
       return code === 0 ? stdout.trim() : undefined
@@ -103,9 +104,10 @@ export class UpgradeLoad {
       this.#repeat(async (value) => {
         const id = await gomqctl('jobs', 'add', '--queue', 'gomqctl', value)
         if (id !== undefined) this.#jobs.gomqctl.set(id, value)
+      }),
+      this.#repeat(async (value) => {
         const published = await gomqctl('pub', '--topic', 'by-gomqctl', '--qos', '2', value)
         if (published !== undefined) this.#messages['by-gomqctl'].push(value)
-        if (!this.#isAwaited) await sleep(GOMQCTL_PAUSE_MS)
       }),
     ]
     onTestFinished(() => {
