@@ -143,7 +143,7 @@ tests:
   - name: a queue whose only due jobs are retries
     interval: 1m
     input_series:
-      - series: gomq_group_lag_seconds{group="$queues/q"}
+      - series: gomq_group_behind_seconds{group="$queues/q"}
         values: 0+60x30
       - series: gomq_group_open_jobs{group="$queues/q", reason="busy"}
         values: 5x30
@@ -159,11 +159,11 @@ tests:
   - name: groups that need somebody, one that is paused on purpose, and one that may have nothing to do
     interval: 1m
     input_series:
-      - series: gomq_group_lag_seconds{group="slow"}
+      - series: gomq_group_behind_seconds{group="slow"}
         values: 0+60x30
       - series: gomq_group_lag_min{group="slow"}
         values: 5x30
-      - series: gomq_group_lag_seconds{group="perhaps"}
+      - series: gomq_group_behind_seconds{group="perhaps"}
         values: 0+60x30
       - series: gomq_group_lag_min{group="perhaps"}
         values: 0x30
@@ -171,7 +171,7 @@ tests:
         values: 0x30
       - series: gomq_group_lag_min{group="paused"}
         values: 5x30
-      - series: gomq_group_lag_seconds{group="paused"}
+      - series: gomq_group_behind_seconds{group="paused"}
         values: 0+60x30
       - series: gomq_group_paused{group="paused"}
         values: 1x30

@@ -216,9 +216,8 @@ groups:
           runbook: docs/operating/monitoring.md#gomqgroupfailing
 
       - alert: GomqGroupBehind
-        # Brokers before 0.12.0 have only the second metric.
         expr: |
-          (gomq_group_behind_seconds or gomq_group_lag_seconds) > 300
+          gomq_group_behind_seconds > 300
           and ignoring (reason) (gomq_group_lag_min > 0 or gomq_group_open_jobs)
           unless gomq_group_paused == 1
         for: 10m
