@@ -255,7 +255,8 @@ export class HostedLog {
     if (this.#snapshots.bytesSince >= SHUTDOWN_SNAPSHOT_BYTES) this.#snapshots.begin()
     await this.#snapshots.idle()
     this.#disk.stop()
-    this.#roles.leaderRole?.driver.stop()
+    // After a pause of the process, commands wait until the lock is confirmed. They must not wait for ever.
+    this.#roles.leaderRole?.end(new GomqError('SHUTTING_DOWN', 'the broker has stopped'), null)
     this.#roles.end()
     await this.#log.close()
   }

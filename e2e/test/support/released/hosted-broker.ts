@@ -17,8 +17,6 @@ const LEAP_MS = 170 * 60_000
 /** After its start, a broker waits for the workers and the clients of wills that were connected. That is skipped. */
 const RETURN_MS = 6_000
 
-const STOP_MS_MAX = 10_000
-
 /** A host ends when it has had no broker for this long. */
 const IDLE_MS = 20_000
 
@@ -98,16 +96,8 @@ export class HostedBroker {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // The test has no more use for the data, so a slow stop only costs it this host.
-    const late = setTimeout(() => this.#host.end(), STOP_MS_MAX)
-    try {
-      await this.#host.call('stop')
-      if (!this.#host.isEnded) this.#host.release()
-    } catch (error) {
-      if (!this.#host.isEnded) throw error
-    } finally {
-      clearTimeout(late)
-    }
+    await this.#host.call('stop')
+    this.#host.release()
   }
 
   async #start(): Promise<void> {
@@ -149,11 +139,6 @@ class Host {
     })
   }
 
-  /** Whether {@link end} was called. */
-  get isEnded(): boolean {
-    return this.#child.killed
-  }
-
   static take(): Host {
     for (const [host, timer] of Host.#idle) {
       clearTimeout(timer)
@@ -173,10 +158,10 @@ class Host {
   }
 
   release(): void {
-    Host.#idle.set(this, setTimeout(() => this.end(), IDLE_MS).unref())
+    Host.#idle.set(this, setTimeout(() => this.#end(), IDLE_MS).unref())
   }
 
-  end(): void {
+  #end(): void {
     Host.#idle.delete(this)
     this.#child.kill('SIGKILL')
   }
