@@ -277,7 +277,15 @@ export class ModelQueue implements QueueCalls {
     // A parent that waits for a retried child gives up its turn, because that child may be behind it.
     if (!hasKey || this.#keeperOf(other, 'key') || (other.dueMs <= this.now.ms && this.#waitsForChild(other)))
       return false
-    return isWaiting(other) && this.#shareSubqueue(other, row) && this.#isBefore(other, row)
+    if (!isWaiting(other) || this.#regainsTurn(other)) return false
+    return this.#shareSubqueue(other, row) && this.#isBefore(other, row)
+  }
+
+  /** A queued parent gets its turn back when the broker has stored the end of its retried child. */
+  #regainsTurn({ after, queued }: Row): boolean {
+    const turn = this.now.turn - 1
+    const hasJustEnded = (child: Row) => after?.includes(child.id) && !isOpen(child) && child.ended!.turn === turn
+    return queued !== undefined && queued.turn < turn && this.rows.some(hasJustEnded)
   }
 
   #shareSubqueue(a: Row, b: Row): boolean {

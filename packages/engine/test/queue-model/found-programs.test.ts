@@ -262,3 +262,12 @@ test('an HTTP worker that suspends a cancelled job frees its key (seed 128)', ()
   const overHttp = { ...suspend(false), exclusive: undefined, isOverHttp: true }
   run({}, add({ key: 'a' }, { key: 'a' }), { does: 'receive', job: 0 }, { does: 'cancel', job: 0 }, overHttp, start)
 })
+
+test('a later job of its key may pass a queued parent while the end of its retried child is stored (seed 122)', () =>
+  run(
+    {},
+    ...[add({}), deadLetter],
+    add({ key: 'b', after: [0], onChildFailure: 'wait' }, { key: 'b', after: [0] }, { after: [0] }),
+    { does: 'changeAll', action: 'retry', filter: { states: [] } },
+    ...[start, { does: 'saveCheckpoint', job: 0 } as const],
+  ))
