@@ -16,6 +16,7 @@ import {
 } from '../../support/clients/raw-doors.js'
 import { SQS_ARGS, sqsClient } from '../../support/clients/sqs.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
+import { WAIT_MS } from '../../support/until.js'
 
 /** How many clients send each input at once. */
 const CLIENTS = 6
@@ -88,7 +89,7 @@ const overNative =
   async (broker) => {
     const frame = Buffer.concat([Buffer.of(0, 0, 0, 0, 0x92, type), field()])
     frame.writeUInt32LE(frame.length - 4)
-    return (await (await nativeDoor(broker)).ask(frame, () => false)).replaceAll('\0', '')
+    return (await (await nativeDoor(broker)).ask(frame, 'closed')).replaceAll('\0', '')
   }
 
 /** With the answers that are right. Each client may also hear that the others have taken the memory. */
@@ -156,7 +157,7 @@ const INPUTS: Record<string, readonly [Input, RegExp]> = {
   'MQTT: many small SUBSCRIBEs': [
     async (broker, client) => {
       const packets = times(60_000, (i) => subscribe([`${client}/${i}`]))
-      return (await mqttDoor(broker)).ask(Buffer.concat([...packets, Buffer.of(0xe0, 0)]), () => false)
+      return (await mqttDoor(broker)).ask(Buffer.concat([...packets, Buffer.of(0xe0, 0)]), 'closed')
     },
     /^\x90/,
   ],
@@ -195,7 +196,7 @@ const INPUTS: Record<string, readonly [Input, RegExp]> = {
   ],
   'native: the largest bulk, of jobs with their own options': [
     async ({ url }, client) => {
-      await using mq = await connect(url)
+      await using mq = await connect(url, { publishTimeoutMs: WAIT_MS })
       const jobs = times(20_000, (i) => ({ value: i, tenant: `t${i}`, unique: `u${i}` }))
       return (await mq.queue(`q${client}`).addAll(jobs)).length
     },

@@ -88,7 +88,11 @@ test('25 to 27. messages of all origins wait for their tenant, count as lag, and
   await expect
     .poll(() => group.tenants(), POLL)
     .toMatchObject([{ inWorkMax: 3, hasOwnLimits: true, pausedUntil: null }])
-  expect((await post('groups/take', { name: 'origins', max: 10, waitMs: 20_000 })).items).toHaveLength(3)
+  // A request is answered as soon as it has one message, and a restarted broker reads the others from the disk.
+  const take = async (waitMs: number) => (await post('groups/take', { name: 'origins', max: 10, waitMs })).items.length
+  let taken = 0
+  await expect.poll(async () => (taken += await take(20_000))).toBeGreaterThanOrEqual(3)
+  expect(taken + (await take(500))).toBe(3)
 })
 
 test('a handler in a thread knows its tenant and pauses it', async () => {

@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { encodeFrame } from '@gomq/protocol'
 import { nativeConnectPacket } from '@gomq/protocol/testing'
@@ -17,16 +16,18 @@ export class RawDoor {
   }
 
   /**
-   * Sends bytes, and waits until the answer is complete or the connection has ended.
+   * Sends bytes, and waits for the first bytes of the answer, or for the end of the connection.
    * @returns the answer as Latin-1, followed by `closed` if it has ended
    */
-  async ask(bytes: Uint8Array | string, isComplete = (answer: Buffer) => answer.length > 0): Promise<string> {
+  async ask(bytes: Uint8Array | string, until: 'answered' | 'closed' = 'answered'): Promise<string> {
     const socket = this.#socket
     this.#chunks.length = 0
     socket.write(bytes)
-    const closed = new Promise((resolve) => socket.once('close', resolve))
-    while (!socket.closed && !isComplete(Buffer.concat(this.#chunks)))
-      await Promise.race([once(socket, 'data').catch(() => {}), closed])
+    if (!socket.closed)
+      await new Promise((resolve) => {
+        socket.once('close', resolve)
+        if (until === 'answered') socket.once('data', resolve)
+      })
     return `${Buffer.concat(this.#chunks).toString('latin1')}${socket.closed ? ' closed' : ''}`
   }
 }
