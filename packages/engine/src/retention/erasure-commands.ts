@@ -27,9 +27,10 @@ export class ErasureCommands {
   }
 
   /**
-   * Erases exactly these messages, a few thousand at most. From the commit on no reader gets them, and the broker makes
-   * no copies of them. Until then it may still append a dead letter, a due message or an error. So the caller looks for
-   * such copies afterwards, and ends with a call without messages: a scrub removes the errors below the last call.
+   * Erases these messages, a few thousand at most, and the first copy of each that is a job. From the commit on no
+   * reader gets them, and the broker makes no copies of them. Until then it may still append a dead letter, a due
+   * message or an error. So the caller looks for such copies afterwards, and ends with a call without messages: a scrub
+   * removes the errors below the last call.
    * @param task  how far the erasure is with this step
    */
   erase(messages: readonly ErasedMessage[], nowMs: number, onCommitted?: Reply<undefined>, task?: StoredErasure): void {
@@ -38,7 +39,10 @@ export class ErasureCommands {
     this.#context.liveTopics.forget((topic) => touched.has(topic))
     const offsets = messages.map(({ offset }) => offset).sort((a, b) => a - b)
     const ranges = new OffsetRanges()
-    for (const offset of offsets) ranges.add(offset, offset + 1)
+    // A parent knows its erased child only by the offset of the child's first copy, which may have left the disk.
+    const firstCopies = offsets.map((offset) => state.jobs.rowIdAt(offset))
+    for (const offset of [...new Set([...firstCopies, ...offsets])].sort((a, b) => a - b))
+      ranges.add(offset, offset + 1)
     const retained = messages
       .filter(({ topic, offset }) => state.retained.offsetOf(topic) === offset)
       .map(({ topic, offset }) => [topic, offset] as const)

@@ -271,3 +271,8 @@ test('a later job of its key may pass a queued parent while the end of its retri
     { does: 'changeAll', action: 'retry', filter: { states: [] } },
     ...[start, { does: 'saveCheckpoint', job: 0 } as const],
   ))
+
+test('the erasure of a done child that was delayed fails its parent (seed 206)', () => {
+  const parent = add({ after: [0, 1], onChildFailure: 'fail' })
+  run({}, add({ delayMs: 1_000 }), wait, finish, add({}), parent, { does: 'erase', job: 0 }, crash)
+})
