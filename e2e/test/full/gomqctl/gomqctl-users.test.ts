@@ -5,6 +5,7 @@ import { CertificateAuthority } from '../../support/clients/certificates.js'
 import { gomqctl } from '../../support/clients/gomqctl.js'
 import type { GomqctlOptions } from '../../support/clients/gomqctl-series.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
+import { WAIT_MS } from '../../support/until.js'
 
 test('an operator can add users, give them permissions, and remove them', async () => {
   await using broker = await BrokerProcess.start()
@@ -86,7 +87,7 @@ test('--admin-password-file creates the first administrator, once', async () => 
   const args = ['--admin-password-file', file]
   await using broker = await BrokerProcess.start({ args })
   const join = async (password: string) => {
-    await using client = await connect(broker.url, { username: 'admin', password })
+    await using client = await connect(broker.url, { username: 'admin', password, connectTimeoutMs: WAIT_MS })
     await client.publish('a', 'b', { qos: 1 })
   }
   await join('correct horse')

@@ -2,8 +2,9 @@ import { connect, type QueueJobOptions } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { NO_JOBS } from '../../support/clients/queue-world.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
-import { ClusterProcesses } from '../../support/processes/cluster-processes.js'
+import { ClusterProcesses, PATIENT } from '../../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../../support/processes/etcd-process.js'
+import { WAIT_MS } from '../../support/until.js'
 
 const [COUNT, MIB, HOUR_MS] = [20_000, 1024 * 1024, 3_600_000]
 
@@ -15,8 +16,9 @@ function jobsOf(count: number, bytes: number, optionsOf: (i: number) => QueueJob
 skipWithoutEtcd()
 
 test('a cluster stores 20,000 jobs of 32 MiB with all options of their own at once, and the next leader has them', async () => {
-  await using cluster = await ClusterProcesses.start({ args: ['--mqtt', 'off'] })
-  await using mq = await connect(cluster.urls, { publishTimeoutMs: 600_000, requestTimeoutMs: 600_000 })
+  // The leader takes this bulk in one turn. On a busy machine that outlasts the default lease, at each leader again.
+  await using cluster = await ClusterProcesses.start({ args: PATIENT })
+  await using mq = await connect(cluster.urls, { publishTimeoutMs: WAIT_MS, requestTimeoutMs: WAIT_MS })
   const queue = mq.queue('q')
   const after = [await queue.add('child')]
   const jobs = await queue.addAll(
