@@ -144,7 +144,8 @@ const commands = {
     const files = args.length > 0 ? args : ['--mode=package', '--changed']
     become([fileOf('vitest'), 'watch', '--project=unit', '--project=contract', ...files], env)
   },
-  'test:full': () => runTier('full', args.length > 0 ? [] : Object.keys(CHECKS)),
+  // `npm test` checks the style.
+  'test:full': () => runTier('full', args.length > 0 ? [] : ['tsc', 'knip']),
   'test:nightly': () => runTier('nightly', []),
   bench: () => {
     build([])
