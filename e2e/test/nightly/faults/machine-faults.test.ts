@@ -34,6 +34,8 @@ const MEASURED_MS = 10_000
 /** Filling the disk takes time, so the short run has a smaller one. */
 const DISK_MIB = isLong ? 1024 : 256
 const PRODUCERS = 3
+/** Outside a campaign, all faults of a cluster take too long for one test. */
+const PARTS = isLong ? [1] : [1, 2]
 /** Messages a second without `GOMQ_LONG=1`. The rate is low because other tests run at the same time. */
 const RATE = 3_000
 const ARGS = ['--segment-bytes', '16MiB', '--clean-interval-ms', '2000']
@@ -56,7 +58,7 @@ test('under load, while machine faults begin and end one after the other, a brok
   expect(await broker.stop()).toBe(0)
 })
 
-test('the same holds for three brokers and their etcd', async (context) => {
+test.for(PARTS)('the same holds for three brokers and their etcd (part %i of the faults)', async (part, context) => {
   if (etcdMissing !== undefined) context.skip(etcdMissing)
   using first = mounted(context)
   using second = mounted(context)
@@ -67,7 +69,8 @@ test('the same holds for three brokers and their etcd', async (context) => {
   const faults = cluster.brokers.flatMap((broker, i) =>
     machineFaults(broker, disks[i]).map((fault) => ({ ...fault, name: `b${i + 1}: ${fault.name}` })),
   )
-  await endure('three brokers', cluster.brokers, cluster.urls, [...faults, ...etcdFaults(cluster.etcd)])
+  const own = [...faults, ...etcdFaults(cluster.etcd)].filter((_, i) => i % PARTS.length === part - 1)
+  await endure('three brokers', cluster.brokers, cluster.urls, own)
   await cluster.settled()
 })
 

@@ -196,9 +196,12 @@ test('the objects of this test have all classes of the client', async () => {
   })
 })
 
-test.each(Array.from({ length: rounds(10) }, (_, i) => seed + i))(
-  'a call with an odd argument succeeds or fails by itself, and the next call works (seed %i)',
-  async (itsSeed) => {
+/** All calls take too long for one test. */
+const PARTS = 8
+
+test.each(Array.from({ length: rounds(10) * PARTS }, (_, i) => [seed + Math.floor(i / PARTS), i % PARTS]))(
+  'a call with an odd argument succeeds or fails by itself, and the next call works (seed %i, part %i)',
+  async (itsSeed, part) => {
     const random = new SeededRandom(itsSeed)
     const faults = watchFaults()
     let calls: OddCall[] | undefined
@@ -206,7 +209,7 @@ test.each(Array.from({ length: rounds(10) }, (_, i) => seed + i))(
       await using broker = await startTestBroker()
       const mq = await client.connect(broker.url, { ...PATIENT, hooks: random.chance(0.5) ? HOOKS : [] })
       const objects = await objectsOf(mq)
-      calls ??= oddCallsOf(objects)
+      calls ??= oddCallsOf(objects).filter((_, i) => i % PARTS === part)
       const all = calls
       const taken = Array.from(
         { length: Math.min(CALLS_PER_CLIENT, all.length) },
