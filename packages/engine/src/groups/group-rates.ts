@@ -13,7 +13,7 @@ import { TenantRates } from './tenants/tenant-rates.js'
 import { limitsOf } from './tenants/tenant-scheduler.js'
 import type { TenantsInWork } from './tenants/tenants-in-work.js'
 
-/** What messages of one dispatch have taken of the quotas. */
+/** What messages of one dispatch have taken of the rates. */
 interface Usage {
   readonly handedMs: number
   readonly count: number
@@ -161,7 +161,7 @@ export class GroupRates {
   }
 
   /**
-   * Gives the quotas back what these messages took at `handedMs`. They are still in work, and never started. Budgets
+   * Gives the rates back what these messages took at `handedMs`. They are still in work, and never started. Budgets
    * are left to `JobCosts`.
    */
   refund(ranges: readonly number[], handedMs: number, tenants: TenantsInWork | undefined): void {
@@ -170,7 +170,7 @@ export class GroupRates {
 
   /** Must be called when a member is cut off or silent, while it still holds its messages. @internal */
   handleLost(member: Member, tenants: TenantsInWork | undefined): void {
-    if (member.memberId === undefined || (!this.#mayRefund && this.ofTenants.size === 0)) return
+    if (member.memberId === undefined || (this.#settings.rate === undefined && this.ofTenants.size === 0)) return
     const sent = [...member.unstartedDispatches()].filter(
       ({ number, ranges }) => number >= member.sentFrom && ranges.length > 0,
     )
@@ -183,7 +183,7 @@ export class GroupRates {
   }
 
   /**
-   * Gives the quotas back what a returning member has not received.
+   * Gives the rates back what a returning member has not received.
    * @param lastDispatchId  see `JoinPacket.lastDispatchId`
    * @returns the tenants of these messages
    * @internal
@@ -195,10 +195,6 @@ export class GroupRates {
     this.#inDoubt.delete(memberId!)
     for (const usage of missed) this.#refund(usage)
     return new Set(missed.flatMap(({ tenants }) => tenants))
-  }
-
-  get #mayRefund(): boolean {
-    return isStored(this.#settings.rate) || this.#settings.rate?.costPerJob !== undefined
   }
 
   #rateOf(tenant: string | null): Rate | undefined {

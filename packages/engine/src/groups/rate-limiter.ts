@@ -164,12 +164,11 @@ export class RateLimiter {
   }
 
   /**
-   * Gives a quota or a rate of cost back what messages took at `handedMs`.
+   * Gives back what messages took at `handedMs`.
    * @param cost  by default their whole prepayments
    * @returns whether they had counted
    */
   refund(count: number, handedMs: number, cost: number = count * this.#perMessage): boolean {
-    if (!this.#isQuota && this.#costPerJob === undefined) return false
     const at = this.#passed.findLastIndex(({ firstMs }) => firstMs <= handedMs)
     const run = this.#passed[at]
     if (run === undefined || run.atMs < handedMs || run.count < count) return false
@@ -178,7 +177,9 @@ export class RateLimiter {
     if (this.#costPerJob !== undefined) run.cost &&= Math.max(0, run.cost - cost)
     const amount = before - this.#amountOf(run)
     this.#used -= amount
-    this.#left = Math.min(this.#burst, this.#left + amount)
+    // The bucket may have filled up again for later dispatches. Together with them, no more than a burst may start.
+    const later = this.#passed.slice(at + 1).reduce((sum, each) => sum + this.#amountOf(each), 0)
+    this.#left = Math.max(this.#left, Math.min(this.#burst - later, this.#left + amount))
     this.#changedCount = Math.max(this.#changedCount, this.#passed.length - at)
     return true
   }

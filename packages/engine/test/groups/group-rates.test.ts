@@ -171,6 +171,35 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
   })
 })
 
+describe.each(['queue', 'tenant'])('the hourly rate of a %s', (of) => {
+  /** A worker holds the 5 jobs that the rate allows. */
+  function spentBench() {
+    const rate = { count: 5, perMs: HOUR_MS, burst: 5 }
+    const bench = new Bench(of === 'queue' ? { rate } : { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) }, rate } })
+    bench.nowMs += 2 * HOUR_MS
+    bench.work(1, { settings: {}, messages: 5 }, QUEUE)
+    bench.pass(50)
+    const handed = bench.takeHanded(1)
+    expect(handed).toHaveLength(5)
+    return { bench, handed }
+  }
+
+  test('gets back what a stalled worker returns unstarted', () => {
+    const { bench, handed } = spentBench()
+    bench.settle(1, handed.slice(0, 2))
+    bench.pass(1_200)
+    bench.settle(1, handed.slice(2), 'returned', { isUnstarted: true })
+    expect([bench.run(), bench.run()]).toEqual([3, 0])
+  })
+
+  test('gets back what never arrived', () => {
+    const { bench } = spentBench()
+    bench.lose(1)
+    bench.work(2, { settings: {}, messages: 0, member: 1, claims: [], lastDispatchId: 0 }, QUEUE)
+    expect([bench.run(), bench.run()]).toEqual([5, 0])
+  })
+})
+
 test("a tenant's quota takes bounded memory, which the next leader counts too, until its period is over", () => {
   const spent = new SpentRates()
   const notes = new PendingRateUsage(spent, QUEUE, new Map(), () => undefined)

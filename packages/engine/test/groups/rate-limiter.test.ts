@@ -108,3 +108,27 @@ describe.each([
     }
   })
 })
+
+describe.each([60_000, 86_400_000])('a refund to a rate of 30 in %i ms', (perMs) => {
+  const gapMs = perMs / 30
+
+  /** What may be dispatched once the first dispatch has come back. The second one is a third of a period later. */
+  function leftAfter(first: number, second: number, burst?: number): number {
+    const limiter = new RateLimiter({ count: 30, perMs, ...(burst && { burst }) })
+    const nowMs = second > 0 ? perMs + 10 * gapMs : perMs
+    expect(limiter.leftAt(perMs)).toBeGreaterThanOrEqual(first)
+    limiter.take(first, perMs)
+    expect(limiter.leftAt(nowMs)).toBeGreaterThanOrEqual(second)
+    limiter.take(second, nowMs)
+    limiter.refund(first, perMs)
+    return limiter.leftAt(nowMs)
+  }
+
+  test('lets other messages take the place at once', () => {
+    expect([leftAfter(1, 0), leftAfter(7, 0, 10)]).toEqual([1, 10])
+  })
+
+  test('keeps the gap and the burst after a later dispatch', () => {
+    expect([leftAfter(1, 1), leftAfter(7, 10, 10), leftAfter(7, 6, 10)]).toEqual([0, 0, 4])
+  })
+})

@@ -32,7 +32,7 @@ export type PostponedOutcome =
 
 /** The message comes again at once. */
 export type ReleasedOutcome =
-  /** The worker had prefetched it, and no handler got it. It does not count for a quota. */
+  /** The worker had prefetched it, and no handler got it. It does not count for a rate. */
   | { readonly kind: 'unstarted' }
   /** The handler has asked for that. */
   | { readonly kind: 'released' }

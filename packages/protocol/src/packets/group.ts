@@ -144,7 +144,7 @@ export interface JoinPacket {
    * after it has read the higher number.
    */
   readonly keepsSlots?: boolean | null | undefined
-  /** The last dispatch that has arrived since a JOIN was last answered; 0: none. Later ones count against no quota. */
+  /** The last dispatch that has arrived since a JOIN was last answered; 0: none. Later ones count against no rate. */
   readonly lastDispatchId?: number | null | undefined
   /**
    * Two numbers for each job in `claims` or `done` that has written: its offset, and the sequence behind its last
@@ -300,7 +300,7 @@ export interface SettlePacket {
    * or null: the broker looks for the refusal in `reason` and `details` of a failure, but only while capacity is short.
    */
   readonly lacksRoom?: boolean | null | undefined
-  /** For `returned`: whether the program never got the messages. They then do not count for a quota. */
+  /** For `returned`: whether the program never got the messages. They then do not count for a rate. */
   readonly isUnstarted?: boolean | null | undefined
 }
 
