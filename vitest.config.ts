@@ -77,6 +77,7 @@ const shared = {
   // Files share a process and what they import: loading it again for each takes longer than most tests. So a test
   // restores what it changes globally, and ends what it has started.
   isolate: false,
+  setupFiles: ['tools/test-support/src/property-seed.ts'],
   // Tests are too short to win back the time that V8 spends on inlining.
   execArgv: ['--no-turbo-inlining'],
   ...timeouts(120_000),
@@ -173,7 +174,11 @@ export default defineConfig(({ mode }) => {
               testsOf(...unitHomes),
               unitHomes.map((home) => `${home}/test`),
             ),
-            setupFiles: ['tools/test-support/src/quick-scrypt.ts', 'tools/test-support/src/real-paths.ts'],
+            setupFiles: [
+              ...shared.setupFiles,
+              'tools/test-support/src/quick-scrypt.ts',
+              'tools/test-support/src/real-paths.ts',
+            ],
           },
         },
         { plugins: [builtCode], test: { ...shared, name: 'sim', include: testsOf('sim') } },
@@ -184,7 +189,7 @@ export default defineConfig(({ mode }) => {
             ...(isQuick && quickOptions),
             name: 'contract',
             ...filesOf(testsOf('e2e').filter(isContract), CONTRACT_FOLDERS),
-            setupFiles: ['e2e/test/support/clients/fresh-warnings.ts'],
+            setupFiles: [...shared.setupFiles, 'e2e/test/support/clients/fresh-warnings.ts'],
             unstubEnvs: true,
             // The broker is in the test's process. It is slower than the test only while Vitest transforms its source.
             ...(tier !== undefined && { expect: { poll: { timeout: 20_000 } } }),

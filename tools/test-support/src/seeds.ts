@@ -15,6 +15,6 @@ export function seedsOf(first: number, count = 1, found: readonly number[] = [])
 }
 
 function parseSeed(text: string): number {
-  if (/^\d+$/.test(text)) return Number(text)
+  if (/^-?\d+$/.test(text)) return Number(text)
   throw new Error(`'${text}' is not a seed; GOMQ_FIRST_SEED takes a whole number, and GOMQ_SEED a list such as 7,12`)
 }
