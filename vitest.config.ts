@@ -149,7 +149,8 @@ export default defineConfig(({ mode }) => {
       exclude: present.filter((path) => path.endsWith('.test.ts') && !include.includes(path)),
     }
   }
-  const e2eTests = testsOf('e2e').filter((path) => !isContract(path) && runsHere(path))
+  const e2eTests = testsOf('e2e').filter((path) => !isContract(path) && !isInstall(path) && runsHere(path))
+  const installs = testsOf('e2e', 'tools/docs').filter((path) => isInstall(path) && runsHere(path))
   const unitHomes = ['bench', ...PACKAGES]
   return {
     test: {
@@ -171,7 +172,7 @@ export default defineConfig(({ mode }) => {
             ...(isQuick && quickOptions),
             name: 'unit',
             ...filesOf(
-              testsOf(...unitHomes),
+              testsOf(...unitHomes).filter((path) => !isInstall(path)),
               unitHomes.map((home) => `${home}/test`),
             ),
             setupFiles: [
@@ -195,8 +196,8 @@ export default defineConfig(({ mode }) => {
             ...(tier !== undefined && { expect: { poll: { timeout: 20_000 } } }),
           },
         },
-        { test: { ...e2e, name: 'e2e', include: e2eTests.filter((path) => !isInstall(path)) } },
-        { test: { ...e2e, ...timeouts(1_200_000), name: 'installs', include: e2eTests.filter(isInstall) } },
+        { test: { ...e2e, name: 'e2e', include: e2eTests } },
+        { test: { ...e2e, ...timeouts(1_200_000), name: 'installs', include: installs } },
       ],
     },
   }

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, onTestFinished, test } from 'vitest'
-import { environmentOf, instructionsOf, lastStage } from '../../../../tools/docs/src/dockerfile.js'
-import { copySources } from '../../support/installing/copy-sources.js'
+import { copySources } from '../../../../../e2e/test/support/installing/copy-sources.js'
+import { environmentOf, instructionsOf, lastStage } from '../../../src/dockerfile.js'
 
-const root = new URL('../../../../', import.meta.url)
+const root = new URL('../../../../../', import.meta.url)
 const read = (path: string) => readFileSync(new URL(path, root), 'utf8')
 
 const dockerfile = instructionsOf(read('apps/broker/Dockerfile'))
