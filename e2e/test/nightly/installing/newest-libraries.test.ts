@@ -14,11 +14,11 @@ const INTEGRATIONS = [
   { libraries: ['@nestjs/*', 'reflect-metadata', 'rxjs'], tests: ['packages/nestjs/test/'] },
   {
     libraries: ['zod', 'valibot'],
-    tests: ['client/test/node/typed/', 'client/test/node/payload-updates/', 'contract/queues/saved-places'],
+    tests: ['client/test/node/typed/', 'node/payload-updates/', 'contract/queues/saved-places'],
   },
   {
     libraries: ['pg', 'postgres', '@prisma/*', 'drizzle-orm', 'knex', 'kysely', 'typeorm'],
-    tests: ['postgres/test/database/libraries', 'postgres/test/outbox.test'],
+    tests: ['postgres/test/full/database/libraries', 'postgres/test/full/outbox.test'],
   },
   { libraries: ['@opentelemetry/*'], tests: ['contract/clients/tracing'] },
   { libraries: ['@aws-sdk/client-sqs'], tests: ['smoke/sqs.test'] },
