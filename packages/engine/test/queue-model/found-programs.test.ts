@@ -276,3 +276,12 @@ test('the erasure of a done child that was delayed fails its parent (seed 206)',
   const parent = add({ after: [0, 1], onChildFailure: 'fail' })
   run({}, add({ delayMs: 1_000 }), wait, finish, add({}), parent, { does: 'erase', job: 0 }, crash)
 })
+
+test("a parent that has suspended gets its checkpoint, although its tenant's jobs were read meanwhile (seed 120)", () =>
+  run(
+    { inWorkMax: 1, tenants: { inWorkMax: 0 } },
+    ...[add({}), deadLetter, add({}, {}, {}), finish, add({ tenant: 'b' }, {}), finish],
+    ...[add({}, { tenant: 'b', after: [0, 1] }), finish, finish],
+    { ...suspend(false, {}), checkpoint: 'b' } as Deed,
+    { does: 'replaceWorker', job: 0 },
+  ))

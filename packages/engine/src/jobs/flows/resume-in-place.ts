@@ -44,5 +44,11 @@ export function resumeInPlace(
     placedAt: updates.placeOf(rowId),
     dueMs: 0,
   } as const
-  return { records: [endOfWait([rowId]), updated], handleCommitted: messages.resume(offset) }
+  const makeReady = messages.resume(offset)
+  const handleCommitted = () => {
+    // A suspended job stands at its row id. Any other message of it was read without its checkpoint and new value.
+    if (offset !== rowId) messages.handleUpdated(offset, { priority: false, value: true })
+    makeReady()
+  }
+  return { records: [endOfWait([rowId]), updated], handleCommitted }
 }
