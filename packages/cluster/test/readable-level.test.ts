@@ -90,6 +90,20 @@ test('a broker that is too old and returns does not get in sync until it is upgr
   expect([isInSync(), leader.node.replication.status.problem, failures]).toEqual([true, undefined, []])
 })
 
+test('each broker warns once whenever a broker that is too old joins', async () => {
+  const { clock, coordinator, brokers } = await cluster()
+  const addresses = { tcp: 'd', http: '', replication: 'd' }
+  const old = { id: 'd', storeId: 'store-d', addresses, version: '0.12.0', featureLevelMax: 11, isEmpty: true }
+  for (const joins of [1, 2]) {
+    void coordinator.client(clock).register(old, 5000)
+    await clock.run(10_000)
+    for (const { node } of brokers)
+      expect(node.warnings.filter((warning) => warning.startsWith('too old'))).toEqual(
+        Array(joins).fill(expect.stringContaining('d (@gomq/broker 0.12.0)')),
+      )
+  }
+})
+
 test('a running broker ends if its leader is too old', async () => {
   const { clock, coordinator, leader, failures } = await cluster()
   const registered = coordinator.store.view().brokers.find(({ id }) => id === leader.node.id)!
