@@ -172,15 +172,14 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
 })
 
 describe.each(['queue', 'tenant'])('the hourly rate of a %s', (of) => {
-  /** A worker holds the 5 jobs that the rate allows. */
-  function spentBench() {
-    const rate = { count: 5, perMs: HOUR_MS, burst: 5 }
+  /** A worker holds all jobs that the rate allows at once. */
+  function spentBench(rate: Rate = { count: 5, perMs: HOUR_MS, burst: 5 }) {
     const bench = new Bench(of === 'queue' ? { rate } : { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) }, rate } })
     bench.nowMs += 2 * HOUR_MS
     bench.work(1, { settings: {}, messages: 5 }, QUEUE)
     bench.pass(50)
     const handed = bench.takeHanded(1)
-    expect(handed).toHaveLength(5)
+    expect(handed).toHaveLength(rate.burst ?? 1)
     return { bench, handed }
   }
 
@@ -197,6 +196,13 @@ describe.each(['queue', 'tenant'])('the hourly rate of a %s', (of) => {
     bench.lose(1)
     bench.work(2, { settings: {}, messages: 0, member: 1, claims: [], lastDispatchId: 0 }, QUEUE)
     expect([bench.run(), bench.run()]).toEqual([5, 0])
+  })
+
+  test('without a burst gets back what never arrived', () => {
+    const { bench } = spentBench({ count: 5, perMs: HOUR_MS })
+    bench.lose(1)
+    bench.work(2, { settings: {}, messages: 0, member: 1, claims: [], lastDispatchId: 0 }, QUEUE)
+    expect([bench.run(), bench.run()]).toEqual([1, 0])
   })
 })
 

@@ -131,4 +131,39 @@ describe.each([60_000, 86_400_000])('a refund to a rate of 30 in %i ms', (perMs)
   test('keeps the gap and the burst after a later dispatch', () => {
     expect([leftAfter(1, 1), leftAfter(7, 10, 10), leftAfter(7, 6, 10)]).toEqual([0, 0, 4])
   })
+
+  /** A bucket for 10 messages, after dispatches that are given as [gaps after the first one, messages]. */
+  function limiterAfter(dispatches: [number, number][], costPerJob?: number): RateLimiter {
+    const cost = costPerJob ?? 1
+    const limiter = new RateLimiter({ count: 30 * cost, perMs, burst: 10 * cost, ...(costPerJob && { costPerJob }) })
+    for (const [gaps, count] of dispatches) {
+      expect(limiter.leftAt(perMs + gaps * gapMs)).toBeGreaterThanOrEqual(count)
+      limiter.take(count, perMs + gaps * gapMs)
+    }
+    return limiter
+  }
+
+  test.for([undefined, 10])('counts all later dispatches against the burst (cost per job: %s)', (costPerJob) => {
+    const limiter = limiterAfter(
+      [
+        [0, 7],
+        [10, 3],
+        [11, 5],
+      ],
+      costPerJob,
+    )
+    limiter.refund(7, perMs)
+    expect(limiter.leftAt(perMs + 11 * gapMs)).toBe(3)
+  })
+
+  test('takes away nothing that was saved up after a later dispatch', () => {
+    const limiter = limiterAfter([
+      [0, 7],
+      [10, 6],
+    ])
+    const nowMs = perMs + 20 * gapMs
+    expect(limiter.leftAt(nowMs)).toBe(10)
+    limiter.refund(7, perMs)
+    expect(limiter.leftAt(nowMs)).toBe(10)
+  })
 })
