@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { connect as connectTcp, createServer, type Socket } from 'node:net'
 import { connect } from '@gomq/client'
 import { expect, expectTypeOf, onTestFinished, test, vi } from 'vitest'
@@ -127,6 +128,26 @@ test('after a crash a batch comes back as a batch, and a message that ends its p
     expect(calls.map((call) => call.join(''))).toEqual(['01234567', '01234567', '0123', '4567', '4', '5', '6', '7']),
   )
   expect((await (await mq.subscribe('dead/b', { from: 'earliest' })).next()).value!.value).toBe(6)
+})
+
+test('a failed batch is not halved after its worker has lost the messages', async () => {
+  const { broker, mq } = await startJobWorld()
+  await Promise.all(['a', 'b'].map((text) => mq.publish('b', text)))
+  const doomed = await killableClient(broker.url)
+  const calls: string[] = []
+  const options = { ...GROUP, retry: { delaysMs: [0] }, batch: { size: 2, waitMs: LONG_MS } }
+  const worker = doomed.mq.worker('b', options, async (messages) => {
+    const { attempt, signal } = messages[0]!
+    calls.push(messages.map(({ text }) => text).join(''))
+    if (attempt > 1 && !signal.aborted) await once(signal, 'abort')
+    throw new Error('down')
+  })
+  worker.on('failed', () => {})
+  await until(() => expect(calls).toEqual(['ab', 'ab']))
+  await doomed.kill()
+  await doomed.mq.close({ timeoutMs: 1 }).catch(() => {})
+  await worker.close().catch(() => {})
+  expect(calls).toEqual(['ab', 'ab'])
 })
 
 test('a busy batch worker is handed nothing in a group with a rate, so no delivery of the rate is lost', async () => {

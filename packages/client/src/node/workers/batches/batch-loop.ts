@@ -86,11 +86,13 @@ export class BatchLoop<T> {
     const call = async (messages: readonly GroupMessage<T>[], error: unknown) => {
       while (turns.pending !== undefined) await turns.pending
       const open: GroupMessage<T>[] = []
-      for (const message of messages)
-        if (message.isSettled || message[internal.attempt].cancelledBy !== undefined) fail(message, error)
+      for (const message of messages) {
+        const { cancelledBy, lostBy } = message[internal.attempt]
+        if (message.isSettled || (cancelledBy ?? lostBy) !== undefined) fail(message, error)
         // It is not known to be bad, so it keeps its attempt.
         else if (closing.hasStarted) message[internal.attempt].settleForProgram('handedOver', 'its worker ends')
         else open.push(message)
+      }
       return this.#callHandler(open, steps)
     }
     const renew = (message: GroupMessage<T>) => (message.isSettled ? message : putInSlot(message[internal.renewed]()))
