@@ -43,8 +43,7 @@ export interface Comparison {
   readonly reason: string | undefined
 }
 
-/** A program that is only `right today` has not run on the release. */
-const CHANGES = ['right on both', 'right today', 'wrong on both', 'better', 'worse'] as const
+const CHANGES = ['right on both', 'right without a run on the release', 'wrong on both', 'better', 'worse'] as const
 
 /** One line for each program that is wrong on some version, those that got worse last, and a line that counts all. */
 export function listChanges(comparisons: readonly Comparison[]): string[] {

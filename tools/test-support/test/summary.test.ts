@@ -44,7 +44,7 @@ test('programs that are wrong on some version are listed, and all are counted', 
   expect(listChanges(comparisons)).toEqual([
     'better: a flow ends (it waits)',
     'worse: a webhook is sent once (it is dead)',
-    'programs against 0.13.0: 1 right on both, 0 right today, 0 wrong on both, 1 better, 1 worse',
+    'programs against 0.13.0: 1 right on both, 0 right without a run on the release, 0 wrong on both, 1 better, 1 worse',
   ])
   expect(listChanges([])).toEqual([])
 })

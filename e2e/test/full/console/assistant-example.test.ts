@@ -272,7 +272,7 @@ describe('the assistant behind nginx', () => {
 /** Opens the chat without a cookie, which makes a new user. */
 async function newUser(browser: Browser, { url }: AssistantSite): Promise<Page> {
   const page = await browser.newPage()
-  page.setDefaultTimeout(120_000)
+  page.setDefaultTimeout(100_000)
   await page.goto(url)
   return page
 }

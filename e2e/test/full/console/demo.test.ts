@@ -96,7 +96,7 @@ test('the steps of docs/operating/console.md lead to dead jobs, to a parent and 
   await using browser = await launchBrowser()
   const page = await browser.newPage({ viewport: { width: 1366, height: 900 }, locale: 'en-GB', timezoneId: 'UTC' })
   // On a busy machine the demo takes long to have its first dead letters.
-  page.setDefaultTimeout(120_000)
+  page.setDefaultTimeout(100_000)
   const picture = async (name: string, height: number) => {
     if (!MAKES_PICTURES) return
     await page.mouse.move(0, 0)

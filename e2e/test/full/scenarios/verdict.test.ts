@@ -11,12 +11,12 @@ const MARKS = { unmarked: undefined, marked: { reason: 'a step is repeated', sho
 
 test.for([
   ['unmarked', 'right', 'right', 'right on both', 'passes'],
-  ['unmarked', 'not run', 'right', 'right today', 'passes'],
+  ['unmarked', 'not run', 'right', 'right without a run on the release', 'passes'],
   ['unmarked', 'wrong', 'right', 'better', 'passes'],
   ['unmarked', 'right', 'wrong', 'worse', 'fails'],
   ['unmarked', 'wrong', 'wrong', 'wrong on both', 'fails'],
   ['marked', 'right', 'right', 'right on both', 'fails'],
-  ['marked', 'not run', 'right', 'right today', 'fails'],
+  ['marked', 'not run', 'right', 'right without a run on the release', 'fails'],
   ['marked', 'wrong', 'right', 'better', 'fails'],
   ['marked', 'right', 'wrong', 'worse', 'fails'],
   ['marked', 'wrong', 'wrong', 'wrong on both', 'passes'],

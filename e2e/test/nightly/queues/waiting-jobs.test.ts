@@ -41,7 +41,7 @@ test('each document is split once, under deployments and kill -9 of workers and 
   onTestFinished(() => void worker.kill('SIGKILL'))
   for (const fault of ['SIGTERM', 'SIGKILL', 'leader', 'SIGTERM', 'SIGKILL'] as const) {
     const { done } = await queue.counts()
-    await expect.poll(async () => (await queue.counts()).done, { timeout: 120_000 }).toBeGreaterThan(done + 500)
+    await expect.poll(async () => (await queue.counts()).done).toBeGreaterThan(done + 500)
     if (fault === 'leader') await (await cluster.leader()).kill()
     else {
       await Promise.all([once(worker, 'exit'), worker.kill(fault)])

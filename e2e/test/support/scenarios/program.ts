@@ -35,7 +35,7 @@ export function program(name: string, ...rest: [Body] | [ProgramOptions, Body]):
     let now: Run | undefined
     let logs: string[] = []
 
-    test("runs on today's code", async (context) => {
+    test("is run on today's code, for the next test to judge", async (context) => {
       logs = holdLogs()
       now = await run(body, await setUpStage(today, context, ownBroker))
     })

@@ -11,7 +11,7 @@ export type Run = { readonly isRight: true } | { readonly isRight: false; readon
 
 /** What the runs of a program mean. */
 export interface Verdict {
-  readonly change: 'worse' | 'better' | 'wrong on both' | 'right on both' | 'right today'
+  readonly change: 'worse' | 'better' | 'wrong on both' | 'right on both' | 'right without a run on the release'
   /** What is wrong today, or else what was wrong on the release. */
   readonly reason: string | undefined
   /** Why the program fails its test; undefined: it passes. */
@@ -26,12 +26,12 @@ export function judge(released: Run | undefined, today: Run, knownFault: KnownFa
   if (today.isRight) {
     const failure = knownFault && 'the program is right today; remove its knownFault'
     if (released?.isRight === false) return { change: 'better', reason: released.error.message, failure }
-    return { change: released ? 'right on both' : 'right today', reason: undefined, failure }
+    return { change: released ? 'right on both' : 'right without a run on the release', reason: undefined, failure }
   }
   const isKnown = knownFault !== undefined && today.error.message.includes(knownFault.shows)
   const reason = isKnown ? knownFault.reason : today.error.message
   if (released?.isRight !== false)
     return { change: 'worse', reason, failure: 'the program is right on the release, and wrong today' }
-  const failure = isKnown ? undefined : 'the program is wrong on both versions, and no knownFault shows in its error'
+  const failure = isKnown ? undefined : 'the program is wrong on both versions, and not by a knownFault'
   return { change: 'wrong on both', reason, failure }
 }
