@@ -48,6 +48,7 @@ test('the build steps of the image make a broker that needs no other file of the
     GOMQ_DATA_DIR: join(directory, 'data'),
     GOMQ_TCP: '127.0.0.1:0',
     GOMQ_HTTP: '127.0.0.1:0',
+    GOMQ_MQTT: '127.0.0.1:0',
     GOMQ_LOG_LEVEL: 'warn',
     GOMQ_INSECURE: 'true',
   }
