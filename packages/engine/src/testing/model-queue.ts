@@ -41,6 +41,8 @@ interface BrokerJob {
   readonly error?: string | null
   /** Of its dead letter; undefined: it is not dead, or is beyond `keep.dead`. */
   readonly letterOffset: number | undefined
+  /** Whether a worker has prefetched it, and returned it. */
+  readonly wasPrefetched: boolean
 }
 
 const NEVER = Number.POSITIVE_INFINITY
@@ -277,8 +279,14 @@ export class ModelQueue implements QueueCalls {
     // A parent that waits for a retried child gives up its turn, because that child may be behind it.
     if (!hasKey || this.#keeperOf(other, 'key') || (other.dueMs <= this.now.ms && this.#waitsForChild(other)))
       return false
-    if (!isWaiting(other) || this.#regainsTurn(other)) return false
+    if (!isWaiting(other) || this.#regainsTurn(other) || this.#keeperIsDying(row)) return false
     return this.#shareSubqueue(other, row) && this.#isBefore(other, row)
+  }
+
+  /** A suspended ancestor keeps the job's key until the broker has stored its death. */
+  #keeperIsDying(row: Row): boolean {
+    const isDying = ({ isFailedByChild, ended }: Row) => isFailedByChild && ended!.turn === this.now.turn - 1
+    return this.#withAncestors(row).some((each) => each.key === row.key && each.hasSuspended && isDying(each))
   }
 
   /** A queued parent gets its turn back when the broker has stored the end of its retried child. */
@@ -671,11 +679,12 @@ export class ModelQueue implements QueueCalls {
   }
 
   /**
-   * A job that is not plainly queued may end only at its turn. One that has run may be dead, and is if it has failed.
+   * A job that is not plainly queued, or was prefetched, may end only at its turn. One that has run may be dead, and is
+   * if it has failed.
    */
   #expire(row: Row): void {
-    const { state = 'cancelled' } = this.#choice(row.id) ?? {}
-    if (!isPlainlyQueued(row) && !isJobEnd(state)) return
+    const { state = 'cancelled', wasPrefetched } = this.#choice(row.id) ?? {}
+    if ((!isPlainlyQueued(row) || wasPrefetched) && !isJobEnd(state)) return
     if (row.backBy === 'handOver')
       this.ruleChecks.push({ rule: 'a hand-over does not make a job expire', breach: `job ${row.id} is ${state}` })
     if (row.attempt > 0 || (row.hasRun && state === 'dead'))

@@ -86,6 +86,11 @@ export function countPass(passed: Row, started: Row, subqueueLength: number): Ru
   const ruleCheck = (rule: Rule, left: number) => [
     { rule, breach: left < 0 ? `job ${id} starts, and job ${passed.id} has waited for too long` : undefined },
   ]
+  if (backBy === 'suspension') {
+    // Each run of a job counts its failures and releases anew, and may take a probe.
+    passes.left += RETURNS_IN_PLACE
+    passes.pausesLeft += PAUSES_IN_PLACE + 3
+  }
   // The job only goes on with the turn that it had.
   if (backBy === 'handOver' || backBy === 'suspension') return []
   if (backBy === 'pause') return ruleCheck('a job that keeps pausing lets the others run', --passes.pausesLeft)

@@ -70,7 +70,12 @@ export class Comparison {
       settings,
       (id) => {
         const job = answerOf(() => this.#engine.listed(id))
-        return typeof job === 'string' ? undefined : { ...job, letterOffset: this.#engine.letterOffsetOf(job) }
+        if (typeof job === 'string') return undefined
+        return {
+          ...job,
+          letterOffset: this.#engine.letterOffsetOf(job),
+          wasPrefetched: this.#engine.prefetched.has(id),
+        }
       },
       limits.groupMessagesPerTurn,
     )
@@ -329,11 +334,19 @@ export class Comparison {
   /** Makes a call on both sides. */
   #both(...call: Call): void {
     const [name, ...given] = call
+    if (recalls(call)) this.#outlastPrefetched()
     this.calls.push(call)
     const [actual, expected] = [this.#engine, this.#model].map((queue) =>
       JSON.stringify(answerOf(() => Reflect.apply(queue[name], queue, given)) ?? null, inRounds),
     )
     if (actual !== expected) assert.deepEqual(JSON.parse(actual!), JSON.parse(expected!))
+  }
+
+  /** In its first second, a new leader may not answer such a call. The model's calls take no time. */
+  #outlastPrefetched(): void {
+    if (this.#engine.receipts.size === 0) return
+    this.#engine.crashesAfter = undefined
+    if (this.#engine.isNewLeader) this.#wait()
   }
 
   #compareAll(): void {
@@ -618,4 +631,10 @@ function answerOf<Result>(call: () => Result): Result | string {
     if (error instanceof GomqError) return error.code
     throw error
   }
+}
+
+/** Whether the answer to a call waits until no worker can start a job that it has prefetched. */
+function recalls(call: Call): boolean {
+  if (call[0] === 'settle') return call[2].is === 'returned' && call[2].pauses !== undefined
+  return call[0] === 'configure' || (call[0] === 'pause' && call[1])
 }

@@ -21,6 +21,7 @@ import {
   type Packet,
   PacketType,
   type QueuereqPacket,
+  START_PERMIT_MS,
   type Suspension,
   type SuspensionTerms,
   tenantLevelOf,
@@ -83,6 +84,9 @@ export class EngineQueue implements QueueCalls {
   readonly bench: GroupBench
   /** By job id: what HTTP and SQS workers have received, the newest first. */
   readonly receipts: Map<number, { readonly receipt: string; readonly offset: number }[]> = new Map()
+  /** The ids of the jobs that an HTTP worker has prefetched, and returned. */
+  readonly prefetched: Set<number> = new Set()
+  #crashedMs = Number.NEGATIVE_INFINITY
   /** If set, the broker crashes after so many turns of the next change, and the client sends that call again. */
   crashesAfter: number | undefined
   /** By the id of its job. */
@@ -395,6 +399,7 @@ export class EngineQueue implements QueueCalls {
     const [item, ...prefetched] = itemsOf(
       this.#command(({ taking }, reply) => taking.take(QUEUE, request, this.bench.nowMs, reply)),
     )
+    for (const { text } of prefetched) this.prefetched.add(Number(text.split(' ')[1]))
     const returned = prefetched.map(({ receipt }) => ({
       receipt,
       outcome: 'returned' as const,
@@ -643,6 +648,7 @@ export class EngineQueue implements QueueCalls {
   crash(absentMs = 0): void {
     const { bench } = this
     this.#idle = undefined
+    this.#crashedMs = bench.nowMs + absentMs
     bench.crash()
     bench.closed.clear()
     bench.connect(CALLER, 'caller', { features: NATIVE })
@@ -662,6 +668,11 @@ export class EngineQueue implements QueueCalls {
     // A broker has progress only in its memory until the attempt ends.
     for (const [id, { progress }] of this.#workers) if (progress !== undefined) this.progress(id, progress)
     this.passTo(bench.nowMs + RETURN_MS - START_MS)
+  }
+
+  /** Whether workers may still start jobs that they have prefetched from the last leader. */
+  get isNewLeader(): boolean {
+    return this.bench.nowMs < this.#crashedMs + START_PERMIT_MS
   }
 
   /** Lets the group keep the errors of so few messages, until the next crash. */
