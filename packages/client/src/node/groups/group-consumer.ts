@@ -250,6 +250,11 @@ export class GroupConsumer<T = unknown> {
     return this.#membership.settings
   }
 
+  /** Whether it has left its group for good, as when its client is closed. */
+  get hasLeft(): boolean {
+    return this.#membership.end !== undefined
+  }
+
   /** Calls `listener` when the subscription has ended; at once if it has ended already. */
   onEnd(listener: () => void): void {
     if (this.#membership.isOver) listener()

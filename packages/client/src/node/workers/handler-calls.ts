@@ -32,11 +32,19 @@ export class HandlerCalls<T> {
   readonly #ackTimeoutMs: () => number
   /** A thread is ended a second after its signal, which a short time limit must not cut short. */
   readonly #hasThreads: boolean
+  /** Whether the worker has left its group, and so does not go on. */
+  readonly #hasLeft: () => boolean
   readonly #calls = new Set<Call<T>>()
   /** All calls share it, because a timer costs more than a quick handler. */
   #timer: NodeJS.Timeout | undefined
 
-  constructor(handler: (work: Work<T>) => unknown, ackTimeoutMs: () => number, hasThreads: boolean) {
+  constructor(
+    handler: (work: Work<T>) => unknown,
+    ackTimeoutMs: () => number,
+    hasThreads: boolean,
+    hasLeft: () => boolean,
+  ) {
+    this.#hasLeft = hasLeft
     this.#hasThreads = hasThreads
     this.#handler = handler
     this.#ackTimeoutMs = ackTimeoutMs
@@ -110,10 +118,11 @@ export class HandlerCalls<T> {
 
   #abort(call: Call<T>, error: GomqError): void {
     const { group } = [call.work!].flat()[0]![internal.attempt]
-    warnOnce(
-      `hung handler of ${group}`,
-      `a handler of ${JSON.stringify(queueOf(group ?? '') ?? group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,
-    )
+    if (!this.#hasLeft())
+      warnOnce(
+        `hung handler of ${group}`,
+        `a handler of ${JSON.stringify(queueOf(group ?? '') ?? group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,
+      )
     this.end(call)
     call.abort(error)
   }

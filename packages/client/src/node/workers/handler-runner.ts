@@ -13,6 +13,7 @@ interface RunnerParts {
   readonly hasThreads: boolean
   readonly turns: EventLoopTurns
   ackTimeoutMs(): number
+  hasLeft(): boolean
   /** See `TrackedJob`. */
   handlePromoted(): void
 }
@@ -25,7 +26,7 @@ export class HandlerRunner<T> {
 
   constructor(handle: (work: Work<T>) => unknown, parts: RunnerParts) {
     this.#parts = parts
-    this.calls = new HandlerCalls(handle, parts.ackTimeoutMs, parts.hasThreads)
+    this.calls = new HandlerCalls(handle, parts.ackTimeoutMs, parts.hasThreads, parts.hasLeft)
   }
 
   /** Calls the handler. @returns what it returns, perhaps as a promise */

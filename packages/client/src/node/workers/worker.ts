@@ -182,6 +182,7 @@ export class Worker<T = unknown> {
       hasThreads: threads !== undefined,
       turns: this.#eventLoopTurns,
       ackTimeoutMs,
+      hasLeft: () => this.#consumer!.hasLeft,
       handlePromoted: () => this.#consumer!.handlePromoted(),
     })
 

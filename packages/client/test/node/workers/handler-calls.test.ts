@@ -1,6 +1,7 @@
 import { replaceTimers } from '@gomq/protocol/node'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import * as internal from '../../../src/node/member-keys.js'
+import { warnedNames } from '../../../src/node/options/warned-names.js'
 import { HandlerCalls } from '../../../src/node/workers/handler-calls.js'
 import { Worker } from '../../../src/node/workers/worker.js'
 import { dispatch, memberWith } from '../../harness/group-member.js'
@@ -24,6 +25,7 @@ function callOf(handlerMs: number, timeoutMs = Number.POSITIVE_INFINITY, hasThre
     () => new Promise((resolve) => setTimeout(resolve, handlerMs, 'returned')),
     () => 30_000,
     hasThreads,
+    () => membership.end !== undefined,
   )
   let end: unknown = 'runs'
   Promise.resolve(calls.run(messages, timeoutMs)).then(
@@ -61,6 +63,21 @@ test('a handler is given up when all its messages have been cancelled for ackTim
   membership.handleCancelled([1, 2], [])
   expect([await after(30_000), await after(1_000)]).toEqual(['runs', 'JOB_CANCELLED'])
 })
+
+test.each([
+  [false, 1],
+  [true, 0],
+])(
+  'a handler that is given up causes a warning only if its worker goes on; it has left: %s',
+  async (hasLeft, count) => {
+    for (const names of Object.values(warnedNames)) names.clear()
+    const { membership, after } = callOf(1e9)
+    if (hasLeft) membership.finish(null)
+    else membership.handleCancelled([0, 2], [])
+    expect(await after(31_000)).not.toBe('runs')
+    expect(process.emitWarning).toHaveBeenCalledTimes(count)
+  },
+)
 
 test.each([false, true])('a worker goes on beside a cancelled handler that hangs; it ends later: %s', async (ends) => {
   const { subscription, membership } = memberWith(['hangs'], 'worker')
