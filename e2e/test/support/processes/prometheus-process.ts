@@ -22,7 +22,7 @@ function hastyAlerts(): string {
       // Looks only a second ahead, because other programs write to the same disk.
       .replace('[3s], 86400)', '[3s], 1)')
       .replace('14 * 86400', '0')
-      .replace('behind_seconds > 300', 'behind_seconds > 0')
+      .replace('group_behind_seconds > 300', 'group_behind_seconds > 0')
       .replace('> 0.5', '> 0')
   )
 }
