@@ -46,7 +46,7 @@ const withoutExtraCertificates = {
 
 /** The folders with the longest test files, which would run alone at the end. */
 const LONG =
-  /\/(e2e\/test\/(smoke|full\/(cluster|released|scenarios|workers))|sim\/test|test\/nightly\/queues|engine\/test\/nightly)\//
+  /\/(e2e\/test\/(smoke|full\/(cluster|released|scenarios|workers))|sim\/test|test\/nightly\/queues|engine\/test\/(nightly|full\/fuzz))\//
 
 /** Sorts as Vitest does, but the {@link LONG} files come first. */
 class LongFirst extends BaseSequencer {
