@@ -306,5 +306,8 @@ test.for([
   expect(await hasValue('/v1/groups/take', take)).toBe(true)
   // The SDK checks the MD5 of each body.
   const receive = { QueueUrl: `${broker.httpUrl}/000000000000/sqs`, MaxNumberOfMessages: 10 }
-  expect((await sqsClient(broker).receiveMessage(receive)).Messages).toHaveLength(2)
+  // As in Amazon SQS, an answer may have fewer messages than there are.
+  const receiveSome = async () => (await sqsClient(broker).receiveMessage(receive)).Messages?.length ?? 0
+  let received = 0
+  await expect.poll(async () => (received += await receiveSome())).toBe(2)
 })
