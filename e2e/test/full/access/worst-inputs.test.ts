@@ -156,7 +156,8 @@ const INPUTS: Record<string, readonly [Input, RegExp]> = {
   'MQTT: one filter again and again': [overMqtt(() => subscribe(times(10_000, () => 'a'))), /^\x90/],
   'MQTT: many small SUBSCRIBEs': [
     async (broker, client) => {
-      const packets = times(60_000, (i) => subscribe([`${client}/${i}`]))
+      // Each client passes the limit of 10,000 filters. Refusals are slow, so only one goes far beyond it.
+      const packets = times(client === 0 ? 60_000 : 12_000, (i) => subscribe([`${client}/${i}`]))
       return (await mqttDoor(broker)).ask(Buffer.concat([...packets, Buffer.of(0xe0, 0)]), 'closed')
     },
     /^\x90/,

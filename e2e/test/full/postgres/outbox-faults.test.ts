@@ -4,7 +4,7 @@ import { createOutbox } from '@gomq/postgres'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { PostgresServer } from '@gomq/test-support/postgres'
 import { expect, test } from 'vitest'
-import { rounds, seed } from '../../support/campaign.js'
+import { isLong, rounds, seed } from '../../support/campaign.js'
 import { readAll } from '../../support/clients/read-all.js'
 import { BLACK_HOLE, FaultProxy } from '../../support/faults/fault-proxy.js'
 import { archiveArgs, archivedMoment, restoreTo } from '../../support/faults/restored-broker.js'
@@ -40,7 +40,10 @@ mq.queue('bills', { maxAttempts: 1000, retry: { delaysMs: [500] } }).work(bill, 
 
 const BILLS = { queue: 'bills', maxAttempts: 1000, retry: { delaysMs: [500] } }
 
-test('each committed order has one effect, and no application ends, whatever its neighbours do', async (context) => {
+/** Outside a campaign, all faults take too long for one test. */
+const PARTS = isLong ? [1] : [1, 2]
+
+test.for(PARTS)('each committed order has one effect, and no application ends: faults %i', async (part, context) => {
   const random = new SeededRandom(seed)
   let { server } = await startDatabase(context)
   const archive = temporaryDirectory()
@@ -189,7 +192,7 @@ test('each committed order has one effect, and no application ends, whatever its
   }
   const writers = Array.from({ length: 4 }, write)
   for (let round = 0; round < rounds(8); round++)
-    for (const left = Object.keys(faults); left.length > 0;) {
+    for (const left = Object.keys(faults).filter((_, i) => i % PARTS.length === part - 1); left.length > 0;) {
       await progress()
       suffered.push(...left.splice(random.below(left.length), 1))
       await faults[suffered.at(-1)!]!()
