@@ -2,7 +2,6 @@ import {
   ERROR_TABLE,
   type ErrorCode,
   GomqError,
-  JOB_CHECKPOINT_BYTES_MAX,
   JOB_PROGRESS_BYTES_MAX,
   jobErrorText,
   type ListedJob,
@@ -60,13 +59,6 @@ export function packProgress(progress: unknown): Uint8Array | undefined {
     const message = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields, and return the rest as the result`
     return void warnOnce('large progress', message)
   }
-}
-
-/** Encodes a checkpoint. @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
-export function packCheckpoint(checkpoint: unknown): Uint8Array {
-  const bytes = packValue(checkpoint, { name: 'checkpoint', bytesMax: JOB_CHECKPOINT_BYTES_MAX })
-  // The bytes may be a view of a large buffer.
-  return new Uint8Array(bytes)
 }
 
 /** Decodes a result or progress; undefined if there is none. */

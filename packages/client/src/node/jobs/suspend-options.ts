@@ -2,9 +2,9 @@ import { CHILD_FAILURE_RULES, type JobTraits, type SuspensionTerms, stoppingRule
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { checkNames } from '../options/option-names.js'
 import { isRecord, listOf, refuse } from '../options/option-rules.js'
+import { packCheckpoint } from './checkpoint.js'
 import type { Job, JobCommit } from './job.js'
 import { childrenIn, type JobOptions } from './job-options.js'
-import { packCheckpoint } from './job-results.js'
 
 /** Options of `job.suspend` and `transaction.suspend`. */
 export interface SuspendOptions<State = unknown> {
