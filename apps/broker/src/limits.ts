@@ -174,6 +174,9 @@ export const REPAIR_WAIT_MS = 15_000
 /** Largest body of an HTTP request that needs no user, so that strangers cannot fill the memory for bodies. */
 export const OPEN_BODY_BYTES_MAX: number = 16 * 1024
 
+/** Most bytes that are read of a worker's outcomes, to get past results that are too large. Ends an endless body. */
+export const SETTLE_READ_BYTES_MAX: number = 512 * 1024 * 1024
+
 /** Heap that an element of a parsed JSON body may take. See `countElements`. */
 export const JSON_ELEMENT_BYTES = 32
 

@@ -141,6 +141,7 @@ export {
 export { CANCEL_REASONS, jobErrorText } from './jobs/cancel-reasons.js'
 export { COPY_HEADERS } from './jobs/copy-headers.js'
 export { CHILD_FAILURE_RULES, type StoppingRule, stoppingRuleOf } from './jobs/flows.js'
+export { missingResultError, type PackedResult, packResult } from './jobs/job-result.js'
 export { jobTopicOf, jobTraitsOf, promotedTopicOf, shortTopicOf, validateJobTopic } from './jobs/job-topics.js'
 export {
   JOB_KIND_BYTES_MAX,

@@ -70,7 +70,7 @@ export class JobTaker extends Caller {
         delayMs: outcome === 'retry' ? this.random.pick([null, 0]) : null,
         reason: 'the simulator',
       },
-      result: new TextEncoder().encode(receipt),
+      result: { value: new TextEncoder().encode(receipt), code: null, error: null },
     }))
     this.#ask<ReceiptErrors>(
       broker,

@@ -89,13 +89,13 @@ export const getJob: Operation<
     waitMs: digits(
       0,
       JOB_WAIT_MS_MAX,
-      'Milliseconds to wait for the job to finish before returning its current state.',
+      'Milliseconds to wait for the job to finish before returning its current state. A wait is refused if the job is done, but its result could not be stored.',
     ),
     valueLength: VALUE_LENGTH,
     raw: flag('Returns a payload that is not text in base64, so that a copy keeps its types.'),
   },
   answer: { description: 'The job.', shape: JOB_SHAPE },
-  problems: [403, 404],
+  problems: [403, 404, 413],
 }
 
 export const cancelJob: Planned<FlowChoice, { readonly isCancelled: boolean }> = planned<

@@ -144,7 +144,7 @@ export interface SettleItem {
   readonly late?: boolean | undefined
   /** For `done`: the result of a job, as any JSON value. */
   readonly result?: unknown
-  /** For `done`, in place of `result`: why it cannot be stored. The job is dead. */
+  /** For `done`, in place of `result`: why it cannot be stored. A reader of the result gets this error. */
   readonly resultError?: string | undefined
   /** For `done`: the `sequence` from the answer to the last write of output. */
   readonly sequence?: number | undefined
@@ -258,18 +258,18 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
     'For `done`: whether it counts although later attempts have begun. It does not while a worker with a connection has the message, or any worker has one with a key.',
   ),
   result: anyValue(
-    'For `done`: the result of a job, as any JSON value. If it is too large, the job is dead. Ignored if the message is not a job.',
+    'For `done`: the result of a job, as any JSON value. If it cannot be stored, the job is done, and says why it has no result. Ignored if the message is not a job.',
   ),
   resultError: cutText(
     GROUP_REASON_LENGTH_MAX,
-    'For `done`, in place of `result`: why it cannot be stored. The job is dead with this reason',
+    'For `done`, in place of `result`: why it cannot be stored. A reader of the result gets this error',
   ),
   sequence: writtenOutput,
   cost: attemptCost,
 }
 
 const RECEIPT_ANSWERS: Shape<ReceiptAnswers> = object<ReceiptAnswers>({
-  warning: optional(string('Why a `progress` was dropped, or a `cost` holds back no job.')),
+  warning: optional(string('Why a `progress` or a `result` was dropped, or a `cost` holds back no job.')),
   items: list(
     object<ReceiptAnswer>({
       receipt: nullable(string()),

@@ -36,7 +36,13 @@ const WAYS: Record<string, (bench: JobBench, result: string) => void> = {
       },
     )
     bench.commitAll()
-    const item = { receipt, outcome: 'done', delayMs: null, reason: null, result: bytesOf(result) } as const
+    const item = {
+      receipt,
+      outcome: 'done',
+      delayMs: null,
+      reason: null,
+      result: { value: bytesOf(result), code: null, error: null },
+    } as const
     taking.settle(worker, [item], bench.nowMs, () => {})
   },
 }

@@ -424,7 +424,8 @@ export class EngineQueue implements QueueCalls {
   }
 
   #settleReceipt(receipt: string, outcome: Outcome): GomqError | undefined {
-    const result = outcome.is === 'done' && outcome.result !== null ? utf8(outcome.result) : null
+    const result =
+      outcome.is === 'done' && outcome.result !== null ? { value: utf8(outcome.result), code: null, error: null } : null
     const item = { receipt, ...reportOf(outcome), handOver: outcome.is === 'handedOver', result, mayBeLate: true }
     return this.#command<ReceiptErrors>(({ taking }, reply) =>
       taking.settle(SQS_WORKER, [item], this.bench.nowMs, reply),

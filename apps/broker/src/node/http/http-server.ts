@@ -119,7 +119,12 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   server.setReplySerializer((answer) => answerBody(answer) as string)
   const held = new RequestMemory(requestBytesMax)
   const pace = new BodyPace()
-  const bodyLimits = { bytesMax: bodyBytesMax, elementsMax: options.requestElementsMax ?? VALUE_ELEMENTS_MAX, held }
+  const bodyLimits = {
+    bytesMax: bodyBytesMax,
+    resultBytesMax: bodyBytesMax - BODY_OVERHEAD_BYTES,
+    elementsMax: options.requestElementsMax ?? VALUE_ELEMENTS_MAX,
+    held,
+  }
   takeJsonBodies(server, bodyLimits)
   const waiting = options.waiting ?? new WaitingRequests(server.server.maxConnections)
   const handlers = adminHandlers(options)

@@ -59,7 +59,8 @@ export function jobLines({ id, group, topic, offset, state, attempt, at, ...job 
     job.progress !== null && `  progress: ${JSON.stringify(job.progress)}`,
     job.checkpoint !== undefined && `  checkpoint: ${JSON.stringify(job.checkpoint)}`,
     job.result !== null && `  result: ${JSON.stringify(job.result)}`,
-    job.error !== null && `  error: ${errorText({ group, state, error: job.error })}`,
+    job.error !== null &&
+      `  ${state === 'done' ? 'result not stored' : 'error'}: ${errorText({ group, state, error: job.error })}`,
     job.cancelledBy != null && `  cancelled by: ${job.cancelledBy}`,
     job.isStopping === true && '  its handler still runs, and keeps its key and its place in the worker',
     job.maxAttempts !== undefined && `  max attempts: ${job.maxAttempts}`,

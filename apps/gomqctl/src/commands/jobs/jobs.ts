@@ -16,6 +16,7 @@ import {
   isJobEnd,
   JOB_STATES,
   type JobTraits,
+  missingResultError,
   stateWord,
 } from '@gomq/protocol'
 import { type Command, Option } from 'commander'
@@ -220,9 +221,9 @@ Then it enqueues up to 1,000 in each call.
       let found = await forJob(job, owner, call)
       while (!isJobEnd(found.state)) found = await call({ id: found.id, waitMs: WAIT_MS })
       checkDone(found)
-      const { id, error, result } = found
-      if (error !== null) throw new GomqError('INVALID_ARGUMENT', `job ${id} is done, but has no result: ${error}`)
-      await print(`${JSON.stringify(globals.json ? found : result)}\n`)
+      const missing = missingResultError(found)
+      if (missing !== undefined) throw missing
+      await print(`${JSON.stringify(globals.json ? found : found.result)}\n`)
     },
   })
   for (const command of [show, wait]) addOwnerOptions(command).argument('<job>', JOB_HELP)

@@ -5,6 +5,7 @@ import {
   nounsOf,
   OUTCOMES,
   type OutcomeFields,
+  type PackedResult,
   type ReportedOutcome,
   uncountedChargeWarning,
 } from '@gomq/protocol'
@@ -25,8 +26,8 @@ export interface Settlement extends Omit<OutcomeFields, 'isUnstarted'>, Omit<Out
   readonly receipt: string
   /** For `returned` without a delay: the worker is closing, and has stopped the handler. */
   readonly handOver?: boolean | undefined
-  /** The result of a job, as msgpack. Ignored for other messages, and for other outcomes than `done`. */
-  readonly result: Uint8Array | null
+  /** The result of a job, or why it has none. Ignored for other messages, and for other outcomes than `done`. */
+  readonly result: PackedResult | null
   /** Lines for the log of a job. */
   readonly log?: readonly string[] | undefined
 }
@@ -189,7 +190,7 @@ export class HttpWorkerCommands {
       }
       if (log !== undefined && coordinator.httpLeases.findToExtend(receipt, holder))
         this.#reports.addLines(coordinator.name, receipt.offset, log)
-      const result = item.result && { offset: receipt.offset, value: item.result, code: null, error: null }
+      const result = item.result && { ...item.result, offset: receipt.offset }
       if (result && jobPort.changes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
       const report = { outcome, mayBeLate, written, cost, results: result && [result] }
       return coordinator.httpLeases.settle(receipt, report, holder, delivery.nowMs, onNoted)

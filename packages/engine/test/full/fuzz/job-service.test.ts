@@ -129,7 +129,7 @@ class Play {
     const result = new TextEncoder().encode(this.#resultOf(number, receipt))
     engine.commands.taking.settle(
       TAKER,
-      [{ receipt, outcome, delayMs: null, reason: null, result }],
+      [{ receipt, outcome, delayMs: null, reason: null, result: { value: result, code: null, error: null } }],
       nowMs,
       (errors) => {
         if (outcome === 'done' && !(errors instanceof GomqError) && errors[0] === undefined) this.#confirmed.add(offset)

@@ -2,6 +2,7 @@ import { Transform, type TransformCallback } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { GomqError } from '@gomq/protocol'
 import type { preParsingHookHandler, RequestPayload } from 'fastify'
+import { readBytesMax } from './json-body.js'
 
 /**
  * Decompresses bodies with `Content-Encoding: gzip`. Other encodings are refused with 415. The decompressed size counts
@@ -15,7 +16,7 @@ export function inflateBodies(bytesMax: number): preParsingHookHandler {
       reply.header('accept-encoding', 'gzip')
       return done(new UnsupportedEncoding(encoding))
     }
-    done(null, inflated(payload, bytesMax))
+    done(null, inflated(payload, readBytesMax(request, bytesMax)))
   }
 }
 

@@ -2,15 +2,18 @@ import type { IncomingMessage } from 'node:http'
 import { OPERATIONS, type RequiredPermission } from '@gomq/api'
 import { decodeUtf8, GomqError, parseJson } from '@gomq/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { JSON_ELEMENT_BYTES, OPEN_BODY_BYTES_MAX } from '../../../limits.js'
+import { JSON_ELEMENT_BYTES, OPEN_BODY_BYTES_MAX, SETTLE_READ_BYTES_MAX } from '../../../limits.js'
 import { countElements } from './json-size.js'
 import type { RequestMemory } from './request-memory.js'
+import { ResultFilter } from './result-filter.js'
 
 const NO_BYTES = new Uint8Array(0)
 
 /** What the body of a request may take. */
 interface BodyLimits {
   readonly bytesMax: number
+  /** A longer result of a job is dropped from its body. */
+  readonly resultBytesMax: number
   /** See {@link countElements}. */
   readonly elementsMax: number
   /** Counts the bodies of all requests. */
@@ -39,7 +42,7 @@ export function takeJsonBodies(server: FastifyInstance, limits: BodyLimits): voi
       // Many clients send a content type with DELETE, but no body.
       if (error !== null || (text === '' && request.method === 'DELETE')) return done(error)
       // One result must not keep the other items of a request from counting.
-      const allowsOverflow = request.routeOptions.url === OPERATIONS.settleMessages.path
+      const allowsOverflow = isSettle(request)
       let body: unknown
       try {
         body = parseJson(text, () => parse(request, text), allowsOverflow)
@@ -57,16 +60,26 @@ export function takeTextBodies(server: FastifyInstance, limits: BodyLimits): voi
   server.addContentTypeParser('*', (request, payload, done) => readText(request, payload, limits, done))
 }
 
+/** Most bytes of a request's body that are read. It may have more than are kept. */
+export function readBytesMax(request: FastifyRequest, bytesMax: number): number {
+  return isSettle(request) ? Math.max(bytesMax, SETTLE_READ_BYTES_MAX) : bytesMax
+}
+
+function isSettle(request: FastifyRequest): boolean {
+  return request.routeOptions.url === OPERATIONS.settleMessages.path
+}
+
 /** Reads the body, counts its memory as parsed JSON, and calls `done` once. After an error, bytes are dropped. */
 function readText(
   request: FastifyRequest,
   payload: IncomingMessage,
-  { bytesMax: userBytesMax, elementsMax, held }: BodyLimits,
+  { bytesMax: userBytesMax, resultBytesMax, elementsMax, held }: BodyLimits,
   done: (error: GomqError | null, text: string) => void,
 ): void {
   const isOpen = (request.routeOptions.config as { readonly permission?: RequiredPermission }).permission === 'open'
   const bytesMax = isOpen ? OPEN_BODY_BYTES_MAX : userBytesMax
-  if (Number(request.headers['content-length'] ?? 0) > bytesMax) {
+  let unreadBytes = readBytesMax(request, bytesMax)
+  if (Number(request.headers['content-length'] ?? 0) > unreadBytes) {
     done(tooLarge(bytesMax, isOpen), '')
     return
   }
@@ -80,16 +93,26 @@ function readText(
     body = NO_BYTES
     done(error, text)
   }
+  const results = isSettle(request) ? new ResultFilter(resultBytesMax, elementsMax) : undefined
+  const kept = {
+    append(part: Uint8Array) {
+      held.hold(request.raw, part.byteLength)
+      bytes += part.byteLength
+      body = withChunk(body, bytes, part)
+    },
+    drop: (count: number) => void (bytes -= count),
+  }
   payload.on('data', (chunk: Uint8Array) => {
     if (isDone) return
-    bytes += chunk.byteLength
-    if (bytes > bytesMax) return finish(tooLarge(bytesMax, isOpen))
+    unreadBytes -= chunk.byteLength
+    if (unreadBytes < 0) return finish(tooLarge(bytesMax, isOpen))
     try {
-      held.hold(request.raw, chunk.byteLength)
+      if (results === undefined) kept.append(chunk)
+      else results.handleChunk(chunk, kept)
     } catch (error) {
       return finish(GomqError.from(error))
     }
-    body = withChunk(body, bytes, chunk)
+    if (bytes - (results?.undecidedBytes ?? 0) > bytesMax) finish(tooLarge(bytesMax, isOpen))
   })
   payload.on('end', () => {
     if (isDone) return

@@ -9,6 +9,7 @@ import {
   JOB_HEADER,
   JOB_PROGRESS_BYTES_MAX,
   jobTraitsOf,
+  packResult,
   packValue,
   processName,
   queueTopics,
@@ -28,10 +29,8 @@ import { storedRecords } from '../messages/stored-records.js'
 
 type Worker = Parameters<Commands['taking']['settle']>[0]
 
-/** Set if the broker stores another outcome than the worker has sent. The worker gets it as the answer. */
-interface Overruled {
-  readonly refusal?: GomqError
-}
+const RESULT_WARNING =
+  'a job is done, but its result cannot be stored, and the job says why; send a smaller result, or none'
 
 /** The operations of workers in other languages. The engine checks their permissions to each group. */
 export function httpWorkerHandlers(
@@ -132,11 +131,16 @@ export function httpWorkerHandlers(
       return { isChanged: true, ...(warning !== undefined && { warning }) }
     },
 
-    settleMessages: ({ items }, caller) => {
+    settleMessages: async ({ items }, caller) => {
       const settlements = items.map((item) => ('error' in item ? item : settlementOf(item, messageBytesMax)))
-      return answersFor<Settlement>(broker, caller, settlements, (worker, valid, { taking }, nowMs, then) =>
-        taking.settle(worker, valid, nowMs, then),
+      const answers = await answersFor<Settlement>(
+        broker,
+        caller,
+        settlements,
+        (worker, valid, { taking }, nowMs, then) => taking.settle(worker, valid, nowMs, then),
       )
+      const isTooLarge = settlements.some((each) => 'result' in each && each.result?.code === 'MESSAGE_TOO_LARGE')
+      return isTooLarge ? { ...answers, warning: RESULT_WARNING } : answers
     },
   }
 }
@@ -189,7 +193,7 @@ function keyAt(records: DeliveredRecords, index: number): string | Uint8Array | 
   }
 }
 
-function settlementOf(item: SettleItem, resultBytesMax: number): (Settlement & Overruled) | InvalidItem {
+function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | InvalidItem {
   const { receipt, outcome, delayMs = null, reason = null, code, stack, causes, result, resultError } = item
   const { wholeTenant, wholeGroup, handOver } = item
   const pauses = wholeGroup ? 'group' : wholeTenant ? 'tenant' : null
@@ -200,8 +204,7 @@ function settlementOf(item: SettleItem, resultBytesMax: number): (Settlement & O
       refuse('handOver needs the outcome "returned", and no delayMs')
     if (resultError !== undefined && (outcome !== 'done' || result !== undefined))
       refuse('resultError needs the outcome "done", and no result')
-    const isKept = outcome === 'done' && result !== undefined
-    const settlement = {
+    return {
       receipt,
       outcome,
       delayMs,
@@ -215,26 +218,22 @@ function settlementOf(item: SettleItem, resultBytesMax: number): (Settlement & O
       pauses,
       log: item.log,
       cost: item.cost,
-      result: isKept ? packValue(result, { name: 'result', mendsText: true }) : null,
-    } as const
-    if (resultError !== undefined) return deathOf(settlement, code || 'INVALID_ARGUMENT', resultError)
-    const bytes = settlement.result?.byteLength ?? 0
-    if (bytes <= resultBytesMax) return settlement
-    const text = `result has ${bytes} bytes, and ${resultBytesMax} is the limit, so the job is dead; store large data elsewhere, and send where it is`
-    return { ...deathOf(settlement, 'MESSAGE_TOO_LARGE', text), refusal: new GomqError('MESSAGE_TOO_LARGE', text) }
+      result: outcome === 'done' ? resultOf(item, resultBytesMax) : null,
+    }
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
     return { receipt, error }
   }
 }
 
-/** A job whose result cannot be stored is dead. */
-function deathOf(settlement: Settlement, code: string, reason: string): Settlement {
-  return { ...settlement, outcome: 'dead', reason, details: { code, causes: null, stack: null }, result: null }
+/** A result that cannot be stored does not keep its job from being done. */
+function resultOf({ result, resultError, code }: SettleItem, bytesMax: number): Settlement['result'] {
+  if (resultError !== undefined) return { value: null, code: code || 'INVALID_ARGUMENT', error: resultError }
+  return result === undefined ? null : packResult(result, bytesMax)
 }
 
 /** Runs a command for the valid items, and answers for all. */
-async function answersFor<Item extends { readonly receipt: string } & Overruled>(
+async function answersFor<Item extends { readonly receipt: string }>(
   broker: Broker,
   caller: Caller,
   items: readonly (Item | InvalidItem)[],
@@ -256,7 +255,7 @@ async function answersFor<Item extends { readonly receipt: string } & Overruled>
     ...(warning !== undefined && { warning }),
     items: items.map((item) => {
       const { receipt } = item
-      const error = 'error' in item ? item.error : (errors[next++] ?? item.refusal)
+      const error = 'error' in item ? item.error : errors[next++]
       return error === undefined
         ? { receipt, ok: true }
         : { receipt, ok: false, code: error.code, detail: error.message }

@@ -2,7 +2,7 @@ import type { AnswerOf, FailedAttempt, JobChoice, JobInfo } from '@gomq/api'
 import type { Commands, JobDetails, JobLine } from '@gomq/engine'
 import { JobEffect } from '@gomq/engine'
 import type { ListedJob } from '@gomq/protocol'
-import { GomqError, partsOfProcess } from '@gomq/protocol'
+import { GomqError, missingResultError, partsOfProcess } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { statsOf } from '../../../measuring/stats.js'
 import { commandAnswer } from '../command-answer.js'
@@ -36,6 +36,9 @@ export function jobHandlers(broker: Broker): Pick<Handlers, 'getJob' | 'cancelJo
         // The user may have been removed during the wait.
         requester.askAgain()
       })
+      // A wait is how a result is read. Its caller would take `null` for the result.
+      const missing = waitMs > 0 ? missingResultError(job!) : undefined
+      if (missing !== undefined) throw missing
       const described = await describeJob(broker, requester, job!.id)
       hold((job!.result?.byteLength ?? 0) + (described?.message?.byteLength ?? 0))
       const whole = described && {

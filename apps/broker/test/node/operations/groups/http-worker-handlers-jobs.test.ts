@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { call } from '../../../harness/http-client.js'
 import { type Item, NONE, scene } from '../../../harness/queue-scene.js'
 
 const codeOf = (answer: Item) => (answer['items'] as Item[])[0]!['code']
@@ -41,8 +42,32 @@ test('handOver and resultError are refused with another outcome, and the job sta
   ] as const)
     expect(codeOf(await settle(item, outcome, more))).toBe('INVALID_ARGUMENT')
   await settle(item, 'done', { resultError: 'it is a set' })
-  const ended = { state: 'dead', attempt: 1, result: null, error: 'it is a set', code: 'INVALID_ARGUMENT' }
-  expect(await read(`/v1/jobs?id=${id}&waitMs=20000`)).toMatchObject(ended)
+  const ended = { state: 'done', attempt: 1, result: null, error: 'it is a set', code: 'INVALID_ARGUMENT' }
+  expect(await read(`/v1/jobs?id=${id}`)).toMatchObject(ended)
+})
+
+test.for([
+  ['more than a message', () => JSON.stringify('x'.repeat(5e6))],
+  ['more than a body', () => JSON.stringify({ rows: ['x'.repeat(2e7), '"}]\\'] })],
+  ['too many elements', () => JSON.stringify(Array(1_500_000).fill([]))],
+  ['too many levels', () => '['.repeat(5000) + ']'.repeat(5000)],
+] as const)('a job whose result has %s is done, and a wait for the result is refused', async ([, resultOf]) => {
+  const { broker, add, take, read } = await scene()
+  const ids = [await add(), await add()]
+  const itemWith = async (result: string) =>
+    `{"result": ${result}, "receipt": "${(await take())['receipt']}", "outcome": "done"}`
+  const body = `{"items": [${await itemWith(resultOf())}, ${await itemWith('7')}]}`
+  expect((await call(broker, 'POST', '/v1/groups/settle', body)).json).toMatchObject({
+    items: [{ ok: true }, { ok: true }],
+    warning: expect.stringContaining('its result cannot be stored'),
+  })
+  const [lacking, whole] = await Promise.all(ids.map((id) => read(`/v1/jobs?id=${id}`)))
+  expect(whole).toMatchObject({ state: 'done', result: 7, code: null })
+  expect(lacking).toMatchObject({ state: 'done', attempt: 1, result: null, code: 'MESSAGE_TOO_LARGE' })
+  expect(await read(`/v1/jobs?id=${lacking!['id']}&waitMs=1`)).toMatchObject({
+    status: 413,
+    detail: expect.stringContaining(`job ${lacking!['id']} is done, but has no result`),
+  })
 })
 
 test('jobs whose leases expire together are suspects, and each has its last attempt alone', async () => {

@@ -130,14 +130,14 @@ test('an invalid item is named in the answer, and the others count', async () =>
   expect(view()).toMatchObject({ inWork: 1, waiting: 1 })
 })
 
-test('a result with an integer of more than 64 bits refuses only its item', async () => {
+test('a result with an integer of more than 64 bits keeps no item from counting', async () => {
   const { broker, take } = await withGroup()
   await publishEach(broker, 'jobs/a', 'a', 'b', 'c')
   const taken = [...(await take()), ...(await take()), ...(await take())]
   const results = ['7'.repeat(30), `[-${'7'.repeat(400)}]`, '7']
   const items = taken.map(({ receipt }, i) => `{"receipt": "${receipt}", "outcome": "done", "result": ${results[i]}}`)
   const { json } = await call(broker, 'POST', '/v1/groups/settle', `{"items": [${items.join()}]}`)
-  expect(codes(json['items'] as ReceiptAnswer[])).toEqual(['INVALID_ARGUMENT', 'INVALID_ARGUMENT', 'ok'])
+  expect(codes(json['items'] as ReceiptAnswer[])).toEqual(['ok', 'ok', 'ok'])
 })
 
 test('requests past the limits are refused', async () => {
