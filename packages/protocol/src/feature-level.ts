@@ -27,6 +27,7 @@ const RELEASES: readonly string[] = [
   '0.10.0',
   '0.11.0',
   '0.13.0',
+  '0.14.0',
 ]
 
 /** The highest feature level that this version can read. */
