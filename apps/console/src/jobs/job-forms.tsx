@@ -17,14 +17,15 @@ interface FormProps {
   readonly onClose: () => void
 }
 
-/** Edits and retries a dead job of a queue, or repeats one that has finished otherwise. */
-export function AgainForm({ id, onClose }: FormProps & { readonly id: string }): JSX.Element {
+/** Edits and retries a dead job of a queue, or repeats one that has finished. */
+export function AgainForm(props: FormProps & { readonly id: string; readonly isRetry: boolean }): JSX.Element {
+  const { id, isRetry, onClose } = props
   return (
     <Loaded from={usePolled(call('getJob', { id, raw: true }), 0)}>
       {(job) =>
         job.value == null ? (
           <p role="alert">Its payload is no longer stored.</p>
-        ) : job.state === 'dead' ? (
+        ) : isRetry ? (
           <RetryForm job={job} onClose={onClose} />
         ) : (
           <AddForm queue={job.queue!} like={job} onClose={onClose} />

@@ -32,7 +32,10 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
   const job = usePolled(call('getJob', { id, valueLength: SHOWN_MAX }))
   const { state, queue, topic, encoding } = job.answer ?? {}
   const { mayPublish } = usePermissions(topic)
-  const [button, close] = useFormButton(state === 'dead' ? 'Edit and retry' : 'Repeat')
+  const [retryButton, closeRetry] = useFormButton('Edit and retry')
+  const [repeatButton, closeRepeat] = useFormButton('Repeat')
+  const close = closeRetry ?? closeRepeat
+  const hasPayload = mayPublish && queue != null && encoding !== undefined
   const [completeButton, closeComplete] = useFormButton('Complete')
   return (
     <>
@@ -40,7 +43,8 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
         <Heading title={`Job ${job.answer?.name ?? id}`} />
         {job.answer?.mayChange && (
           <div class="buttons">
-            {mayPublish && queue != null && encoding !== undefined && isJobEnd(job.answer.state) && button}
+            {hasPayload && state === 'dead' && !closeRepeat && retryButton}
+            {hasPayload && isRepeatable(job.answer) && !closeRetry && repeatButton}
             {queue != null && state !== 'inWork' && !isJobEnd(job.answer.state) && completeButton}
             {!close && !closeComplete && <JobButtons job={job.answer} onDone={job.refresh} />}
           </div>
@@ -49,6 +53,7 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
       {close && (
         <AgainForm
           id={id}
+          isRetry={closeRetry !== undefined}
           onClose={() => {
             close()
             job.refresh()
@@ -164,4 +169,9 @@ function factsOf(job: JobInfo): Fact[] {
     ['Error code', code],
   ]
   return [...facts.filter(([, value]) => value), ...headerFacts(headers)]
+}
+
+/** The retry of a dead parent may be refused for its children. */
+function isRepeatable({ state, children }: JobInfo): boolean {
+  return isJobEnd(state) && (state !== 'dead' || children > 0)
 }

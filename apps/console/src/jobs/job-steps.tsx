@@ -27,9 +27,11 @@ export function JobSteps(props: {
   const took = durationMs == null ? '' : millisText(durationMs)
   const now: Readonly<Record<JobInfo['state'], ComponentChildren>> = {
     delayed: `${attempt > 0 ? 'Postponed' : 'Delayed'} until ${due}.`,
-    blocked: job.wait?.heldBy
-      ? 'Waits until a failed child is retried or removed.'
-      : 'Waits until all its children have finished.',
+    blocked: job.wait?.willFail
+      ? 'A child has failed. Unless that is retried, this job fails when the others have finished.'
+      : job.wait?.heldBy
+        ? 'Waits until a failed child is retried or removed.'
+        : 'Waits until all its children have finished.',
     queued: job.wait ? 'Queued.' : `Waits for a worker${own ? waitReasonText(own) : ''}.`,
     inWork: `Running${took && ` for ${took}`}.`,
     retrying: `Attempt ${countText(attempt + 1)} is due at ${due}.`,

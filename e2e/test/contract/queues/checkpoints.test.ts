@@ -190,7 +190,7 @@ test.for([{}, { tenants: true }])(
       () => job.update({ priority: 3, delayMs: 5 }),
       () => admin(mq).jobs.retry(job.id, { clearCheckpoint: true }),
     ]
-    for (const change of changes) await reaches(job, { state: 'dead' }).then(change)
+    for (const change of changes) await reaches(job, { state: 'dead' }).then<unknown>(change)
     await reaches(job, { state: 'dead' })
     expect(seen).toEqual(['a undefined', 'a 1', 'b 2', 'c 3', 'c undefined', 'c 5', 'c undefined'])
   },

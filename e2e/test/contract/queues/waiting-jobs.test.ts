@@ -88,7 +88,7 @@ test.for(['function', 'thread'])('a %s that suspends exclusively keeps its key a
   await expect.poll(() => completed).toEqual(['other', 'first', 'later', 'later'])
 })
 
-test('a job with a key or a name must say whether it keeps them, or it cannot suspend', async () => {
+test('a job with a key must say whether it keeps it, or it cannot suspend', async () => {
   const { mq } = await queueWorld()
   const run = async (name: string, options: object, exclusive?: boolean) => {
     const queue = mq.queue(name, { retry: { delaysMs: [3_600_000] } })
@@ -98,7 +98,21 @@ test('a job with a key or a name must say whether it keeps them, or it cannot su
   await run('keyless', {})
   await run('said', { key: 'k' }, false)
   await expect(run('keyed', { key: 'k' })).rejects.toThrow(/keyed.*needs the option exclusive/)
-  await expect(run('named', { unique: 'n' })).rejects.toThrow(/named.*needs the option exclusive/)
+  await run('named', { unique: 'n' })
+})
+
+test('a suspended job keeps its unique name by default', async () => {
+  const { mq } = await queueWorld()
+  const [queue, child] = [mq.queue('q'), await mq.queue('idle').add(0)]
+  queue.work((job) => job.checkpoint ?? job.suspend({ after: [child], checkpoint: 1 }), { concurrency: 2 })
+  const add = () => queue.add(1, { unique: 'n', uniqueWhile: 'waiting' })
+  const first = await add()
+  await reaches(first, { state: 'blocked' })
+  const [second, other] = [await add(), await queue.add(2)]
+  await reaches(other, { state: 'blocked' })
+  expect(await second.status()).toMatchObject({ state: 'queued' })
+  await child.complete()
+  await second.result()
 })
 
 test('completing a suspended job ends its readers, and leaves its child', async () => {

@@ -83,66 +83,49 @@ program('a failed flow ends when an operator retries both of its queues, and no 
   expect(read).toEqual(['one', 'three', 'two'])
 })
 
-program(
-  'a failed flow ends when an operator retries its parent',
-  { knownFault: { reason: 'the retry of a parent leaves its children dead', shows: '{ done: 2, dead: 1 }' } },
-  async (stage) => {
-    const { documents, pages, document, read } = await failDocument(stage)
+program('a failed flow ends when an operator retries its parent', async (stage) => {
+  const { documents, pages, document, read } = await failDocument(stage)
 
-    await documents.retry()
-    await untilStill(() => read.length, remoteCall(stage.queue))
-    expect(await endings(pages)).toEqual({ done: 3, dead: 0 })
-    expect(await document.result()).toBe('ONE TWO THREE')
-    expect(read).toEqual(['one', 'three', 'two'])
-  },
-)
+  await documents.retry()
+  await untilStill(() => read.length, remoteCall(stage.queue))
+  expect(await endings(pages)).toEqual({ done: 3, dead: 0 })
+  expect(await document.result()).toBe('ONE TWO THREE')
+  expect(read).toEqual(['one', 'three', 'two'])
+})
 
-program(
-  'an import with a bad row does not overwrite the next import of its customer',
-  { knownFault: { reason: 'a parent dies, and frees its key, while its children run', shows: "[ 'new', 'old' ]" } },
-  async ({ mq, queue }) => {
-    const [imports, rows] = [queue<string[]>('imports'), queue<string>('rows')]
-    const slowSupplier = gate()
-    const prices: string[] = []
-    rows.work(
-      async (job) => {
-        if (job.value === 'bad') return job.fail('it has no price')
-        if (job.value === 'old') await slowSupplier.opened
-        return prices.push(job.value)
-      },
-      { concurrency: 5 },
-    )
-    imports.work(async (job) => {
-      if (job.checkpoint !== undefined) return
-      const tx = mq.transaction()
-      const after = job.value.map((row) => tx.add(rows, row))
-      await tx.suspend(job, { after, checkpoint: 'split', exclusive: true }).commit()
-    })
-
-    for (const file of [['old', 'bad'], ['new']]) await imports.add(file, { key: 'acme' })
-    await expect.poll(() => rows.counts()).toMatchObject({ dead: 1 })
-    await untilStill(() => prices.length, remoteCall(queue))
-    slowSupplier.open()
-    await imports.whenEmpty()
-    await rows.whenEmpty()
-    expect(prices).toEqual(['old', 'new'])
-  },
-)
-
-program(
-  'the flow of the guide ends if its producer gives it a unique name',
-  {
-    knownFault: {
-      reason: 'a job with a unique name cannot suspend without an option',
-      shows: 'needs the option exclusive',
+program('an import with a bad row does not overwrite the next import of its customer', async ({ mq, queue }) => {
+  const [imports, rows] = [queue<string[]>('imports'), queue<string>('rows')]
+  const slowSupplier = gate()
+  const prices: string[] = []
+  rows.work(
+    async (job) => {
+      if (job.value === 'bad') return job.fail('it has no price')
+      if (job.value === 'old') await slowSupplier.opened
+      return prices.push(job.value)
     },
-  },
-  async ({ mq, queue }) => {
-    const [documents, pages] = [queue<string>('documents'), queue<string>('pages')]
-    pages.work((job) => job.value.toUpperCase())
-    documents.work(splitInto(pages, mq))
+    { concurrency: 5 },
+  )
+  imports.work(async (job) => {
+    if (job.checkpoint !== undefined) return
+    const tx = mq.transaction()
+    const after = job.value.map((row) => tx.add(rows, row))
+    await tx.suspend(job, { after, checkpoint: 'split', exclusive: true }).commit()
+  })
 
-    const document = await documents.add('one,two', { unique: 'document-7' })
-    expect(await document.result()).toBe('ONE TWO')
-  },
-)
+  for (const file of [['old', 'bad'], ['new']]) await imports.add(file, { key: 'acme' })
+  await expect.poll(() => rows.counts()).toMatchObject({ dead: 1 })
+  await untilStill(() => prices.length, remoteCall(queue))
+  slowSupplier.open()
+  await imports.whenEmpty()
+  await rows.whenEmpty()
+  expect(prices).toEqual(['old', 'new'])
+})
+
+program('the flow of the guide ends if its producer gives it a unique name', async ({ mq, queue }) => {
+  const [documents, pages] = [queue<string>('documents'), queue<string>('pages')]
+  pages.work((job) => job.value.toUpperCase())
+  documents.work(splitInto(pages, mq))
+
+  const document = await documents.add('one,two', { unique: 'document-7' })
+  expect(await document.result()).toBe('ONE TWO')
+})

@@ -69,9 +69,9 @@ export async function expectSuspensions(broker: HostedBroker, left: LeftQueues):
     await children.find('waiting approval').complete(APPROVAL)
     await expect(children.find('approved approval').complete()).rejects.toMatchObject({ code: 'WRONG_JOB_STATE' })
     await children.find('strict approval').cancel()
+    children.work(() => 'PAGE')
     await expect(mq.queue(`${half}/strict`).find('one').result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
 
-    children.work(() => 'PAGE')
     for (const name of ['waiting', 'approved', 'resumed']) {
       const queue = mq.queue(`${half}/${name}`)
       queue.work(async (job) => {

@@ -309,16 +309,18 @@ const jobChange = (path: string, summary: string): JobChange => ({
   problems: [403, 404, 409, 507],
 })
 
-export const retryJob: Operation<
-  JobChoice & { readonly clearCheckpoint?: boolean | undefined },
+type RetryChoice = JobChoice & { readonly clearCheckpoint?: boolean | undefined }
+
+export const retryJob: Planned<RetryChoice, { readonly isChanged: true }> = planned<
+  RetryChoice,
   { readonly isChanged: true }
-> = {
-  ...jobChange('/v1/jobs/retry', 'Retries a dead job, and resets its attempts.'),
+>({
+  ...jobChange('/v1/jobs/retry', 'Retries a dead job with its dead children, and resets their attempts.'),
   input: {
     ...CHOICE_FIELDS,
     clearCheckpoint: oneOf([true, false], 'Removes its checkpoint, so that it starts from the beginning.', false),
   },
-}
+})
 
 export const runJob: JobChange = jobChange('/v1/jobs/run', 'Runs a delayed or retrying job now.')
 
@@ -419,8 +421,11 @@ function bulkChange<Answer>(path: string, summary: string, shapes: Shapes<Answer
 
 export const retryJobs: Operation<JobsToChange, JobsChanged<'retried'>> = bulkChange<JobsChanged<'retried'>>(
   '/v1/jobs/retry-all',
-  'Retries the matching dead jobs, and resets their attempts.',
-  { retried: count('Jobs that are retried, or would be.'), ...CHANGED },
+  'Retries the matching dead jobs with their dead children, and resets their attempts.',
+  {
+    retried: count('Jobs that are retried, or would be. Children in other queues count only in `effect`.'),
+    ...CHANGED,
+  },
 )
 
 export const runJobs: Operation<JobsToChange, JobsChanged<'hurried'>> = bulkChange<JobsChanged<'hurried'>>(

@@ -27,6 +27,7 @@ const SHAPES: Shapes<JobWaitInfo> = {
   ),
   isPlanned: optional(boolean('Set if the job is due, and waits as its application has asked. That raises no alert.')),
   heldBy: optional(string('The id of the job that it waits for.')),
+  willFail: optional(boolean('With `children`: a child has failed, so the job dies when the others have ended.')),
   worker: optional(string('The worker that has the job, or that is lost.')),
   text: string('The reason for people, to follow "waits for".'),
   advice: string('What to do.'),

@@ -105,7 +105,7 @@ export const NEW_JOB_FIELDS: Fields<CheckedJob> = {
   ),
   onChildFailure: oneOf(
     CHILD_FAILURE_RULES,
-    'If a job of `after` is dead or cancelled: `run` anyway, `wait` until it is retried or removed, or `fail`.',
+    'If a job of `after` is dead or cancelled: `run` anyway, `wait` until it is retried or removed, or `fail` once the others have ended.',
     'fail',
   ),
   followUpOf: jobId(

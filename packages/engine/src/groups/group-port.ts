@@ -136,8 +136,8 @@ export interface MessagesOfGroup {
   retryNow(offsets: readonly number[]): void
   /** Moves the next attempt of a failed message. @returns false if it does not wait any more */
   retryAt(offset: number, dueMs: number): boolean
-  /** Dispatches messages that are dead, or that the group has passed. @param isAlone  see `handleRevived` */
-  revive(offsets: readonly number[], isAlone?: boolean): void
+  /** Dispatches messages that are dead, or that the group has passed. */
+  revive(offsets: readonly number[]): void
   /** @internal Takes the message of a suspended job back. @returns a function to call when that has committed */
   resume(offset: number): () => void
   /** Dead-letters the message of a queue's job that a child has failed. */

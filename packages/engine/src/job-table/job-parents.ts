@@ -1,5 +1,6 @@
 import type { CommittedState } from '../state/committed-state.js'
-import { DOOMED, hasFailed, type Job, type JobWait, NO_DETAIL } from '../state/jobs/job.js'
+import { DOOMED, DROPPED_CHILDREN, hasFailed, type Job, type JobWait } from '../state/jobs/job.js'
+import type { JobRow } from '../state/jobs/job-transition.js'
 
 const NO_JOBS: readonly number[] = []
 
@@ -11,6 +12,10 @@ interface Parent {
   readonly failed: Set<number> | undefined
   /** Whether a child was erased, whose row then goes at once. */
   hasErasedChild: boolean
+  /** Whether its death has committed. */
+  isDead: boolean
+  /** Whether it waits, and none of its children goes on without an operator. */
+  isStalled: boolean
   /** The index of the child that was last seen open. */
   place: number
   /** Set while its message is parked. */
@@ -20,6 +25,8 @@ interface Parent {
 /**
  * Which jobs wait for which, in the leader's memory. A parent keeps its children, so that their results stay. It goes
  * on from the child that was last open, so the work grows with the number of children and no faster.
+ *
+ * A parent whose child has failed _will fail_, and is _doomed_ once its other children have ended or are stalled.
  */
 export class JobParents {
   /** The jobs in the records `flowEnded` that have not committed. */
@@ -31,6 +38,8 @@ export class JobParents {
   readonly #parentsByChild = new Map<number, number | Set<number>>()
   /** By group, the parents that have a child in `failed`. */
   readonly #withFailedChild = new Map<string, Set<number>>()
+  /** The lengths of `after` of all parents that are not dead. */
+  #openReferences = 0
 
   /** @param hasEnded  whether the end of a job has committed, and it is not being retried */
   constructor(state: CommittedState, hasEnded: (rowId: number) => boolean) {
@@ -41,6 +50,11 @@ export class JobParents {
   /** Number of jobs that a parent keeps. */
   get heldCount(): number {
     return this.#parentsByChild.size
+  }
+
+  /** Upper bound for the number of jobs that an open parent keeps. */
+  get neededCount(): number {
+    return Math.min(this.heldCount, this.#openReferences)
   }
 
   /** @param ending  references that do not count, see {@link planRelease} */
@@ -59,6 +73,14 @@ export class JobParents {
     return [...this.parentsOf(child)].some((rowId) => this.#parents.get(rowId)!.wait.onChildFailure === 'fail')
   }
 
+  /** Whether a parent of this job will fail, and still waits for other children. */
+  hasFailingParent(child: number): boolean {
+    return [...this.parentsOf(child)].some((rowId) => {
+      const parent = this.#state.jobs.get(rowId)
+      return parent?.stage === 'blocked' && this.willFail(parent) && this.waits(parent)
+    })
+  }
+
   /** Counts in `ending`, by child, the references that {@link release} would end. */
   planRelease(parent: number, ending: Map<number, number>): void {
     const children = this.#parents.get(parent)?.wait.after
@@ -70,7 +92,10 @@ export class JobParents {
     if (this.#parents.has(parent)) return
     const failed = wait.onChildFailure && new Set(wait.after.filter((child) => hasFailed(this.#state.jobs.get(child))))
     const hasErasedChild = wait.after.some((child) => this.#isErased(child))
-    this.#parents.set(parent, { group, wait, failed, hasErasedChild, place: 0, free: undefined })
+    const isDead = this.#state.jobs.get(parent)?.stage === 'dead'
+    if (!isDead) this.#openReferences += wait.after.length
+    const progress = { isStalled: false, place: 0, free: undefined }
+    this.#parents.set(parent, { group, wait, failed, hasErasedChild, isDead, ...progress })
     if (failed?.size) this.#setHasFailedChild(parent, group, true)
     for (const child of wait.after) {
       const parents = this.#parentsByChild.get(child)
@@ -81,18 +106,21 @@ export class JobParents {
     }
   }
 
-  /** Ends the parent's references, if it has any. @returns the children that no parent keeps now */
-  release(parent: number): readonly number[] {
-    if (this.#parents.size === 0) return NO_JOBS
-    const { group, wait, free } = this.#parents.get(parent) ?? {}
-    if (group !== undefined) this.#setHasFailedChild(parent, group, false)
-    this.#parents.delete(parent)
-    free?.()
-    return (wait?.after ?? NO_JOBS).filter((child) => {
+  /** Ends the parent's references, if it has any. @returns its children */
+  release(rowId: number): readonly number[] {
+    const parent = this.#parents.size === 0 ? undefined : this.#parents.get(rowId)
+    if (parent === undefined) return NO_JOBS
+    const { after } = parent.wait
+    this.#setHasFailedChild(rowId, parent.group, false)
+    this.#parents.delete(rowId)
+    if (!parent.isDead) this.#openReferences -= after.length
+    parent.free?.()
+    for (const child of after) {
       const parents = this.#parentsByChild.get(child)
-      const isLast = typeof parents !== 'object' || (parents.delete(parent) && parents.size === 0)
-      return isLast && this.#parentsByChild.delete(child)
-    })
+      const isLast = typeof parents === 'object' ? parents.delete(rowId) && parents.size === 0 : parents === rowId
+      if (isLast) this.#parentsByChild.delete(child)
+    }
+    return after
   }
 
   /** The parents in a group that a dead or cancelled child may stop, in any state; undefined: there is none. */
@@ -112,17 +140,20 @@ export class JobParents {
     return child?.rowId
   }
 
-  /** Whether an open job is about to die because of a child. */
-  isDoomed(job: Job): boolean {
-    return job.detail === DOOMED || this.#hasFatalChild(job)
+  /** Whether an open job dies because of a child, unless that is retried in time. */
+  willFail(job: Job): boolean {
+    const { rowId, wait, detail } = job
+    if (detail === DOOMED || this.hasDroppedChildren(rowId)) return true
+    return wait?.onChildFailure === 'fail' && (this.hasErasedChild(rowId) || this.fatalChildOf(job) !== undefined)
   }
 
-  /** A parent waits for the children that were already dead when it was retried. */
-  #hasFatalChild({ rowId, wait, detail }: Job): boolean {
-    if (wait?.onChildFailure !== 'fail') return false
-    if (this.hasErasedChild(rowId)) return true
-    for (const child of this.#failedChildrenOf(rowId)) if (child.stage !== 'dead' || child.detail > detail) return true
-    return false
+  /** Whether an open job is about to die because of a child. */
+  isDoomed(job: Job): boolean {
+    return this.willFail(job) && !this.waits(job)
+  }
+
+  hasDroppedChildren(parent: number): boolean {
+    return this.#parents.get(parent)?.wait.after.at(-1) === DROPPED_CHILDREN
   }
 
   hasErasedChild(parent: number): boolean {
@@ -134,19 +165,9 @@ export class JobParents {
     return job === undefined ? this.#state.erasures.has(child) : this.#state.isErased(job)
   }
 
-  /** The child of which a doomed parent dies: a cancelled one, or the last to die. Others may predate its retry. */
-  fatalChildOf(parent: number): Job | undefined {
-    const newest = this.childLetterOffsetOf(parent)
-    const failed = [...this.#failedChildrenOf(parent)]
-    return failed.find(({ stage }) => stage !== 'dead') ?? failed.find(({ detail }) => detail === newest)
-  }
-
-  /** The offset of the newest dead letter among the children that stop the parent, or {@link NO_DETAIL}. */
-  childLetterOffsetOf(parent: number): number {
-    let newest = NO_DETAIL
-    for (const { stage, detail } of this.#failedChildrenOf(parent))
-      if (stage === 'dead') newest = Math.max(newest, detail)
-    return newest
+  /** A failed child that the parent does not wait for, see {@link Job.detail}. */
+  fatalChildOf({ rowId, detail }: Job): Job | undefined {
+    return this.#failedChildrenOf(rowId).find((child) => child.stage !== 'dead' || child.detail > detail)
   }
 
   /** Leaves out an erased child, which is about to be forgotten. */
@@ -162,15 +183,14 @@ export class JobParents {
    * @param hasEnded  by default only a committed end counts
    */
   waits(job: Job, hasEnded: (child: number) => boolean = this.#hasEnded): boolean {
-    const { rowId } = job
-    const parent = this.#parents.get(rowId)
-    if (parent === undefined || this.isDoomed(job)) return false
-    const { after } = parent.wait
-    if (this.failedChildOf(rowId) !== undefined) return true
-    // It goes round once, because a dead child that it has passed may have been redriven.
-    for (let left = after.length; left > 0; left--, parent.place = (parent.place + 1) % after.length)
-      if (!hasEnded(after[parent.place]!)) return true
-    return false
+    const parent = this.#parents.get(job.rowId)
+    if (parent === undefined || job.detail === DOOMED) return false
+    if (this.willFail(job)) return this.#hasMovingChild(parent, hasEnded)
+    return this.failedChildOf(job.rowId) !== undefined || hasChild(parent, (child) => !hasEnded(child))
+  }
+
+  #hasMovingChild(parent: Parent, hasEnded: (child: number) => boolean): boolean {
+    return hasChild(parent, (child) => !hasEnded(child) && !this.#parents.get(child)?.isStalled)
   }
 
   /** Lets {@link review} call `free` when a parent that {@link waits} no longer does. */
@@ -178,15 +198,27 @@ export class JobParents {
     this.#parents.get(parent)!.free = free
   }
 
-  review(job: Job): void {
+  /** Must be called when an open parent, or one of its children, has changed. @returns the parents to review next */
+  review(job: JobRow): Iterable<number> {
     const parent = this.#parents.get(job.rowId)
-    if (parent?.free === undefined || this.waits(job)) return
-    parent.free()
-    parent.free = undefined
+    if (parent === undefined) return NO_JOBS
+    if (parent.free !== undefined && !this.waits(job)) {
+      parent.free()
+      parent.free = undefined
+    }
+    const wasStalled = parent.isStalled
+    const mayStall = this.#withFailedChild.size > 0 && job.stage !== 'delayed' && job.attempt === 0
+    parent.isStalled = mayStall && this.waits(job) && !this.#hasMovingChild(parent, this.#hasEnded)
+    return parent.isStalled === wasStalled ? NO_JOBS : this.parentsOf(job.rowId)
   }
 
   /** Must be called when a step of a job has committed, or its forgetting. @returns the parents to review */
   handleChanged(child: number): Iterable<number> {
+    const own = this.#parents.get(child)
+    if (own !== undefined && own.isDead !== (this.#state.jobs.get(child)?.stage === 'dead')) {
+      own.isDead = !own.isDead
+      this.#openReferences += own.isDead ? -own.wait.after.length : own.wait.after.length
+    }
     const rowIds = this.parentsOf(child)
     for (const rowId of rowIds) {
       const parent = this.#parents.get(rowId)!
@@ -202,4 +234,12 @@ export class JobParents {
     const parents = this.#parentsByChild.get(child) ?? NO_JOBS
     return typeof parents === 'number' ? [parents] : parents
   }
+}
+
+/** It goes round once, because a dead child that it has passed may have been retried. */
+function hasChild(parent: Parent, isWanted: (child: number) => boolean): boolean {
+  const { after } = parent.wait
+  for (let left = after.length; left > 0; left--, parent.place = (parent.place + 1) % after.length)
+    if (isWanted(after[parent.place]!)) return true
+  return false
 }

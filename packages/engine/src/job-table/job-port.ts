@@ -226,11 +226,8 @@ export interface JobsOfGroup {
     results?: ReadonlyMap<number, JobResult>,
   ): void
   handleDead(offset: number, attempt: number, letterOffset: number): void
-  /**
-   * @param isAlone  the call is for this one job. Then a parent dies of its dead children again, instead of waiting
-   * @returns false if the job is blocked again, so that the group is done with this message
-   */
-  handleRevived(offset: number, isAlone: boolean): boolean
+  /** @returns false if the job is blocked again, so that the group is done with this message */
+  handleRevived(offset: number): boolean
   /** @returns whether this has ended a job */
   handleCancelled(offset: number, reason: 'asked' | 'skipped', by: string | undefined): boolean
   /** The log says that the group is past these messages: those of one priority level, or all. */

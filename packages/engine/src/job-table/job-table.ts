@@ -272,8 +272,8 @@ export class JobTable {
   /**
    * Retries a parent that has died of a child. Like a requeued job, it waits under its row id and is published again.
    */
-  blockAgain(job: JobRow, childLetterOffset: number | undefined): void {
-    this.step(job, { type: 'block', attributes: job.attributes, dueMs: job.wait!.dueMs, childLetterOffset })
+  blockAgain(job: JobRow): void {
+    this.step(job, { type: 'block', attributes: job.attributes, dueMs: job.wait!.dueMs })
     this.#blockedAgain.push(job)
   }
 

@@ -66,8 +66,8 @@ function whyNotEnded({ state }: EngineContext, { stage, offset, attributes }: Jo
 function whyStranded({ state, jobs }: EngineContext, groups: GroupPort, job: Job, nowMs: number): string | undefined {
   const { rowId, offset, stage, wait, attributes } = job
   if (stage === 'delayed') return state.delays.dueMsOf(rowId) === undefined ? 'has no due time' : undefined
-  const blocks = (child?: Job) =>
-    isOpen(child) || (wait!.onChildFailure && hasFailed(child) && !jobs.parents.isDoomed(job))
+  const blocks = (child?: Job) => isOpen(child) || (wait!.onChildFailure && hasFailed(child))
+  if (stage === 'blocked' && jobs.parents.isDoomed(job)) return 'should have died of a child'
   if (stage === 'blocked')
     return wait!.after.some((child) => blocks(state.jobs.get(child))) ? undefined : 'has no open child'
   return groups.of(attributes.group).whyStranded(attributes.topic, offset, nowMs)

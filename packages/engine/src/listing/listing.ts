@@ -497,6 +497,14 @@ export class Listing {
     return keptSurplus(this.#context, name, keep, oldBefore)
   }
 
+  /** By the offsets of their messages, the ids of the dead parents and children among some messages of a group. */
+  flowJobsAmong(name: string, offsets: readonly number[]): Map<number, string> {
+    const { stored, parents } = this.#context.jobs
+    const jobs = parents.heldCount === 0 ? [] : offsets.flatMap((offset) => stored.ofMessage(name, offset) ?? [])
+    const inFlows = jobs.filter(({ rowId, stage, wait }) => stage === 'dead' && (wait || parents.isHeld(rowId)))
+    return new Map(inFlows.map(({ rowId, offset }) => [offset, stored.idOf(rowId)!]))
+  }
+
   /** Tells `effect` that all open jobs of a group end. Other work may run between its steps. */
   *endJobsOf(name: string, effect: JobEffect): Generator<void> {
     const { state, jobs } = this.#context

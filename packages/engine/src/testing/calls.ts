@@ -39,11 +39,17 @@ export interface NewJob extends JobTraits {
  * pause of its queue or tenant. Or a closing worker hands the job over.
  */
 export type Outcome =
-  | { readonly is: 'done'; readonly result: string | null }
+  | { readonly is: 'done'; readonly result: string | null; readonly unstored?: UnstoredResult }
   | { readonly is: 'retry'; readonly error: string; readonly delayMs: number | null }
   | { readonly is: 'dead'; readonly error: string }
   | { readonly is: 'returned'; readonly delayMs: number | null; readonly pauses?: 'group' | 'tenant' }
   | { readonly is: 'handedOver' }
+
+/** Why the result of a done job could not be stored. Its `result` is null. */
+export interface UnstoredResult {
+  readonly code: string
+  readonly error: string
+}
 
 /** What a running job waits for. `children` are added in the same transaction, and `after` may name them. */
 export interface Waiting {
@@ -83,6 +89,8 @@ export interface Status {
   readonly atMs: number | null
   readonly result: string | null
   readonly error: string | null
+  /** Only for a done job whose result could not be stored. */
+  readonly code?: string
 }
 
 /** What `job.get()` and lists tell. */

@@ -351,7 +351,7 @@ export class ModelQueue implements QueueCalls {
     row.isRunning = false
     this.#lastStep = this.now
     if (!isOpen(row)) return
-    if (outcome.is === 'done') return this.#end(row, 'done', { result: outcome.result })
+    if (outcome.is === 'done') return this.#end(row, 'done', { result: outcome.result, unstored: outcome.unstored })
     if (outcome.is === 'handedOver' && this.runsOnce(row)) outcome = { is: 'dead', error: HANDED_OVER }
     noteOutcome(row, outcome)
     if (outcome.is === 'returned' && !(outcome.pauses === 'group' || (outcome.pauses && this.settings.tenants)))
@@ -383,8 +383,8 @@ export class ModelQueue implements QueueCalls {
     for (const child of named) if (!children.some((job) => job.id === child)) this.#row(child)
     const added = this.add(children)
     const after = named.map((child) => added[children.findIndex((job) => job.id === child)] ?? child)
-    const mustChoose = (row.key ?? row.unique) !== undefined && (exclusive ?? row.exclusiveNumber) === undefined
-    const isExclusive = Boolean(exclusive ?? row.exclusiveNumber)
+    const mustChoose = row.key !== undefined && (exclusive ?? row.exclusiveNumber) === undefined
+    const isExclusive = Boolean(exclusive ?? row.exclusiveNumber ?? row.unique)
     const suspended: Row = { ...row, after, exclusiveNumber: isExclusive ? this.#exclusions + 1 : undefined }
     const planned = this.rows.map((each) => (each === row ? suspended : each))
     if (mustChoose || waitsForItself(suspended, planned, (a, b) => this.#isBefore(a, b))) {
@@ -396,7 +396,7 @@ export class ModelQueue implements QueueCalls {
     this.#noteFinished(row)
     this.#requeue(Object.assign(row, { state: 'blocked', attempt: 0, isRunning: false }), 0)
     Object.assign(row, { after, borrowed: after.filter((child) => !named.includes(child)), onChildFailure })
-    Object.assign(row, { retriedAfter: 0, losses: 0, passes: undefined, wasSuspended: after.length > 0 })
+    Object.assign(row, { losses: 0, passes: undefined, wasSuspended: after.length > 0 })
     row.returns = row.postponements ?? 0
     const openChildren = this.rows.filter((child) => after.includes(child.id) && isOpen(child))
     const keepsPlace = noteWait(row, openChildren) && this.#waitsForChild(row)
@@ -471,12 +471,11 @@ export class ModelQueue implements QueueCalls {
   change(action: Action, id: number, withChildren = false): void {
     const row = this.#row(id)
     const isStopping = row.state !== 'done' && this.#parentsOf(row).some((parent) => parent.onChildFailure)
-    const failsParent = isOpen(row) && this.#parentsOf(row).some((parent) => parent.onChildFailure === 'fail')
+    const failsParent = this.#parentsOf(row).some((each) => each.onChildFailure === 'fail' && [row, each].some(isOpen))
     const leavesFlow = action === 'remove' && !row.isRunning && isStopping && !failsParent
     if (!leavesFlow && !this.#allows(action, row)) refuse('WRONG_JOB_STATE')
     const below = withChildren ? this.#descendantsOf(row) : []
     this.#change(action, row)
-    if (action === 'retry') row.retriedAfter = 0
     if (leavesFlow) this.#forget(row)
     for (const each of below) {
       this.#withdraw(each, 'withParent')
@@ -492,12 +491,13 @@ export class ModelQueue implements QueueCalls {
   }
 
   startOver(id: number): void {
-    this.change('retry', id)
     const row = this.#row(id)
+    if (row.wasSuspended && this.#isRetriable(row)) {
+      this.#retry(row)
+      Object.assign(row, { state: 'queued', after: [], onChildFailure: undefined, hasErasedChild: false })
+      this.#requeue(Object.assign(row, { wasSuspended: false, losses: 0, returns: 0 }), 0)
+    } else this.change('retry', id)
     row.checkpoint = undefined
-    if (!row.wasSuspended) return
-    Object.assign(row, { state: 'queued', after: [], onChildFailure: undefined, wasSuspended: false })
-    this.#requeue(Object.assign(row, { losses: 0, returns: 0 }), 0)
   }
 
   #forgetRemoved(): void {
@@ -505,13 +505,30 @@ export class ModelQueue implements QueueCalls {
   }
 
   #change(action: Action, row: Row): void {
-    if (action === 'retry') Object.assign(row, { interruptions: 0, isUnheard: false, movedMs: this.now.ms })
-    if (action === 'retry') Object.assign(row, { isDiscarded: false, retriedAfter: this.#ends })
-    if (action === 'retry') return row.isFailedByChild ? this.#blockAgain(row) : this.#wait(row, 0, 0)
+    if (action === 'retry') {
+      for (const each of this.#retriedWith(row)) if (each.state === 'dead') this.#retry(each)
+      return
+    }
     if (action === 'runNow') return this.#wait(row, Math.min(0, row.dueMs - this.now.ms))
     this.cancel(row.id)
     this.#freeId(row)
     if (!this.#isNeeded(row)) this.#forget(row)
+  }
+
+  #retry(row: Row): void {
+    Object.assign(row, { interruptions: 0, isUnheard: false, isDiscarded: false, movedMs: this.now.ms })
+    if (row.isFailedByChild) this.#blockAgain(row)
+    else this.#wait(row, 0, 0)
+  }
+
+  /** The job, and the failed and blocked jobs that keep it from running, at any depth. */
+  #retriedWith(row: Row): Row[] {
+    const blocked = this.#childrenOf(row).filter((child) => this.#stateOf(child) === 'blocked')
+    return [...new Set([...blocked, ...this.#failedChildrenOf(row)].flatMap((child) => this.#retriedWith(child))), row]
+  }
+
+  #isRetriable(row: Row): boolean {
+    return row.state === 'dead' && (!row.isDiscarded || this.#isNeeded(row)) && !this.hasExpired(row)
   }
 
   update(id: number, { value, delayMs, priority }: Update): void {
@@ -532,7 +549,6 @@ export class ModelQueue implements QueueCalls {
   #requeue(row: Row, delayMs: number): void {
     Object.assign(row, { delayMs, dueMs: this.now.ms + delayMs, queued: undefined, movedMs: this.now.ms })
     Object.assign(row, { hadFairShare: false, oldPlace: undefined })
-    if (row.state !== 'blocked') row.retriedAfter = 0
     if (row.isFailedByChild) this.#blockAgain(row)
     Object.assign(row, { interruptions: 0, isUnheard: false, hadRun: row.hadRun || row.hasRun, hasRun: false })
     if (row.state !== 'blocked') this.#wait(row, delayMs, 0)
@@ -543,8 +559,8 @@ export class ModelQueue implements QueueCalls {
   }
 
   #allows(action: Action, row: Row): boolean {
-    if (action === 'retry')
-      return row.state === 'dead' && (!row.isDiscarded || this.#isNeeded(row)) && !this.hasExpired(row)
+    const mayRun = (each: Row) => !each.hasErasedChild && (isOpen(each) || this.#isRetriable(each))
+    if (action === 'retry') return row.state === 'dead' && this.#retriedWith(row).every(mayRun)
     if (action === 'runNow') return row.state === 'delayed' || row.state === 'retrying'
     return !row.isRunning && (isOpen(row) || !this.#isNeeded(row))
   }
@@ -560,8 +576,8 @@ export class ModelQueue implements QueueCalls {
     const chosen = this.list(filter, true).map(({ id }) => id)
     for (const row of this.#parentsFirst) {
       if (!chosen.includes(row.id) || !this.#allows(action, row)) continue
+      count += action === 'retry' ? this.#retriedWith(row).filter(({ state }) => state === 'dead').length : 1
       this.#change(action, row)
-      count++
     }
     return count
   }
@@ -635,7 +651,7 @@ export class ModelQueue implements QueueCalls {
     const { error } = this.#choice(row.id) ?? {}
     const errors = row.hasErasedChild
       ? ['one of its children was erased']
-      : this.#fatalChildrenOf(row).map(errorOfParent)
+      : this.#failedChildrenOf(row).map(errorOfParent)
     row.isFailedByChild = true
     this.#end(row, 'dead', { error: errors.find((each) => error?.startsWith(each)) ?? errors[0]!, isUnheard: true })
   }
@@ -711,7 +727,8 @@ export class ModelQueue implements QueueCalls {
     const [running, tenant] = [this.#running(), row.tenant ?? '']
     if (row.isRunning) return ['running']
     const failed = this.#failedChildrenOf(row).map(({ id }) => `children ${id}`)
-    if (this.#stateOf(row) === 'blocked') return failed.length > 0 ? failed : ['children']
+    if (this.#stateOf(row) === 'blocked')
+      return (failed.length > 0 ? failed : ['children']).map((each) => (this.#willFail(row) ? `${each} fails` : each))
     if (row.dueMs > this.now.ms) return [row.attempt > 0 ? 'retry' : 'delay']
     if (this.paused.has(undefined)) return ['pause']
     if (tenants && this.paused.has(tenant)) return [`pause ${tenant}`]
@@ -751,7 +768,7 @@ export class ModelQueue implements QueueCalls {
   }
 
   status(id: number): Status {
-    const { state, attempt, dueMs, ended, result = null, error = null } = this.#row(id)
+    const { state, attempt, dueMs, ended, result = null, error = null, unstored } = this.#row(id)
     const atMs = isJobEnd(state) ? ended!.ms : state !== 'blocked' && dueMs > this.now.ms ? dueMs : null
     const hasError = ['retrying', 'dead', 'cancelled'].includes(state) || (state === 'inWork' && attempt > 1)
     return {
@@ -760,7 +777,8 @@ export class ModelQueue implements QueueCalls {
       attempt,
       atMs,
       result,
-      error: hasError ? this.#withChildError(error) : null,
+      error: hasError ? this.#withChildError(error) : (unstored?.error ?? null),
+      ...(unstored && { code: unstored.code }),
     }
   }
 
@@ -867,25 +885,33 @@ export class ModelQueue implements QueueCalls {
   #waitsForChild(row: Row): boolean {
     if (this.#isDoomed(row)) return false
     if (this.#failedChildrenOf(row).length > 0) return true
-    return row.after !== undefined && this.rows.some((child) => row.after!.includes(child.id) && isOpen(child))
+    return this.#childrenOf(row).some(isOpen)
+  }
+
+  #childrenOf({ after }: Row): Row[] {
+    return after === undefined ? [] : this.rows.filter(({ id }) => after.includes(id))
   }
 
   /** The children that stop a parent. */
-  #failedChildrenOf({ after, onChildFailure }: Row): Row[] {
-    if (onChildFailure === undefined) return []
-    return this.rows.filter(({ id, state }) => after?.includes(id) && (state === 'dead' || state === 'cancelled'))
+  #failedChildrenOf(row: Row): Row[] {
+    if (row.onChildFailure === undefined) return []
+    return this.#childrenOf(row).filter(({ state }) => state === 'dead' || state === 'cancelled')
   }
 
+  #willFail(row: Row): boolean {
+    return row.hasErasedChild || (row.onChildFailure === 'fail' && this.#failedChildrenOf(row).length > 0)
+  }
+
+  /** A flow ends as a whole: a parent dies only when none of its children goes on. */
   #isDoomed(row: Row): boolean {
-    return row.hasErasedChild || this.#fatalChildrenOf(row).length > 0
+    return this.#willFail(row) && !this.#childrenOf(row).some((child) => this.#goesOn(child))
   }
 
-  /** The children that kill a parent. */
-  #fatalChildrenOf(row: Row): Row[] {
-    if (row.onChildFailure !== 'fail') return []
-    return this.#failedChildrenOf(row).filter(
-      ({ state, ended }) => state !== 'dead' || ended!.number > (row.retriedAfter ?? 0),
-    )
+  /** Whether a job is open, and needs no operator to go on. */
+  #goesOn(row: Row): boolean {
+    if (!isOpen(row)) return false
+    if (this.#stateOf(row) !== 'blocked' || !this.#waitsForChild(row)) return true
+    return this.#childrenOf(row).some((child) => this.#goesOn(child))
   }
 
   /** The parents that may still read the end of this job. */

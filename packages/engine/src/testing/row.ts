@@ -1,5 +1,5 @@
 import { isJobEnd, type JobState } from '@gomq/protocol'
-import type { NewJob } from './calls.js'
+import type { NewJob, UnstoredResult } from './calls.js'
 
 /** A job. */
 export interface Row extends NewJob {
@@ -69,8 +69,6 @@ export interface Row extends NewJob {
   exclusiveNumber?: number | undefined
   /** The children that only stand in for a duplicate. */
   borrowed?: number[]
-  /** How many jobs had ended when it was retried. It waits for the dead children among these. */
-  retriedAfter?: number
   /** Whether it is dead because of a child. A retry blocks it again. */
   isFailedByChild?: boolean
   lines?: string[]
@@ -80,6 +78,7 @@ export interface Row extends NewJob {
   isDiscarded?: boolean
   wasSurplus?: boolean
   result?: string | null
+  unstored?: UnstoredResult | undefined
   error?: string
   progress?: string
   checkpoint?: string | undefined

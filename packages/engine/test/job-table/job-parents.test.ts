@@ -45,11 +45,10 @@ test.each([false, true])(
       queueJob(4, { after: [3], onChildFailure: 'fail' }),
     )
     expect(statesOf(bench, 2, 3, 4)).toEqual(['queued', 'dead', 'dead'])
-    for (const number of [4, 3]) retryByFilter(bench, number)
+    retryByFilter(bench, 4)
     restart(bench, snaps)
     bench.pass(120_000)
     expect(statesOf(bench, 3, 4)).toEqual(['blocked', 'blocked'])
-    bench.change('retry', 1)
     bench.work(2, { settings: {} }, QUEUE)
     expect(workOff(bench).sort()).toEqual([1, 2, 3, 4])
   },
@@ -70,21 +69,17 @@ function erase(bench: QueueBench, number: number): void {
   bench.pass(200)
 }
 
-test('an erased child fails its parent for good, although another child is unfinished', () => {
+test('an erased child fails its parent for good, once the other children have ended', () => {
   const bench = withDeadJob()
   bench.add(queueJob(2), queueJob(3), queueJob(4, { after: [2, 3], onChildFailure: 'fail' }))
   bench.add(queueJob(5, { after: [2], onChildFailure: 'wait' }))
   erase(bench, 2)
-  expect([2, 4, 5].map((number) => bench.status(number))).toEqual([
-    'NO_SUCH_JOB',
-    'dead: one of its children was erased',
-    'queued',
-  ])
+  expect([2, 4, 5].map((number) => bench.status(number))).toEqual(['NO_SUCH_JOB', 'blocked', 'queued'])
   restart(bench, true)
   bench.pass(120_000)
-  bench.change('retry', 4)
   bench.work(2, { settings: {} }, QUEUE)
-  expect([workOff(bench), statesOf(bench, 4)]).toEqual([[3, 5], ['dead']])
+  expect([workOff(bench), bench.status(4)]).toEqual([[3, 5], 'dead: one of its children was erased'])
+  expect(bench.change('retry', 4)).toMatchObject([{ message: 'one of its children was erased; add a new job' }])
 })
 
 test.each([false, true])('a queued parent does not run without an erased result; after a restart: %s', (restarts) => {
@@ -104,29 +99,64 @@ test.each([false, true])('a queued parent does not run without an erased result;
 test('a retried parent dies when its child dies again', () => {
   const bench = withDeadJob()
   bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
-  for (const number of [2, 1]) retryByFilter(bench, number)
+  retryByFilter(bench, 2)
   bench.work(2, { settings: {} }, QUEUE)
   bench.settle(2, bench.takeHanded(2), 'dead', { reason: 'down' })
   expect(statesOf(bench, 1, 2)).toEqual(['dead', 'dead'])
 })
 
-test.each([1, 5_000])('a parent that is retried alone dies of its dead child again; delay: %i', (delay) => {
-  const bench = withDeadJob()
-  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail', delay }))
-  expect(bench.change('retry', 2)).toEqual([{ count: 1, next: null }])
-  expect(statesOf(bench, 2)).toEqual(['dead'])
-  for (const number of [1, 2]) bench.change('retry', number)
-  bench.pass(5_000)
-  bench.work(2, { settings: {} }, QUEUE)
-  expect(workOff(bench)).toEqual([1, 2])
-})
+describe('a parent with a dead child', () => {
+  const failing = (number: number, after: number[]) =>
+    queueJob(number, { after, onChildFailure: 'fail', name: `${number}` })
 
-test('a parent dies and is retried', () => {
-  const bench = withDeadJob()
-  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
-  expect(statesOf(bench, 2)).toEqual(['dead'])
-  retryByFilter(bench, 2)
-  expect([...bench.state.groups.get(QUEUE)!.dead.keys()]).toHaveLength(1)
+  test.each([false, true])('keeps its name until its last child has ended; after a restart: %s', (restarts) => {
+    const bench = withDeadJob()
+    bench.add(queueJob(2), failing(3, [1, 2]))
+    if (restarts) restart(bench, true)
+    bench.pass(120_000)
+    bench.add(queueJob(4, { name: '3' }))
+    expect([bench.status(3), bench.status(4)]).toEqual(['blocked', 'NO_SUCH_JOB'])
+    const wait = bench.engine.listing.waits.ofJobs(QUEUE, [idOf(3)], bench.nowMs).get(idOf(3))
+    expect(wait).toMatchObject({ reason: 'children', heldBy: idOf(1), willFail: true })
+    bench.work(2, { settings: {} }, QUEUE)
+    expect([workOff(bench), bench.status(3)]).toEqual([[2], `dead: its child ${idOf(1)} is dead: down`])
+  })
+
+  test('runs if that child is retried in time, and never without it', () => {
+    const bench = withDeadJob()
+    bench.add(queueJob(2), failing(3, [1, 2]))
+    expect(bench.change('remove', 1)).toMatchObject([{ message: expect.stringContaining('its parent fails when') }])
+    bench.change('retry', 1)
+    bench.work(2, { settings: {} }, QUEUE)
+    expect(workOff(bench).sort()).toEqual([1, 2, 3])
+  })
+
+  test.each([false, true])('does not wait for children that wait for an operator; after a restart: %s', (restarts) => {
+    const bench = withDeadJob()
+    const waiting = queueJob(3, { after: [1, 2], onChildFailure: 'wait' })
+    bench.add(queueJob(2), waiting, queueJob(4, { after: [3] }), failing(5, [1, 4]))
+    if (restarts) restart(bench, true)
+    bench.pass(120_000)
+    expect(statesOf(bench, 5)).toEqual(['blocked'])
+    bench.work(2, { settings: {} }, QUEUE)
+    expect([workOff(bench), statesOf(bench, 3, 4, 5)]).toEqual([[2], ['blocked', 'blocked', 'dead']])
+    bench.change('retry', 5)
+    expect(workOff(bench)).toEqual([1, 3, 4, 5])
+  })
+
+  test('waits for it if a release up to 0.13.0 has retried the parent alone', () => {
+    const bench = withDeadJob()
+    bench.add(queueJob(2), failing(3, [1, 2]))
+    const { jobs } = bench.state
+    const [child, parent] = [1, 3].map((number) => jobs.get(jobs.rowIdOf(idOf(number))!)!)
+    jobs.apply({ kind: 'jobsChanged', changes: [{ ...parent!, detail: child!.detail }] })
+    restart(bench, true)
+    bench.pass(120_000)
+    bench.work(2, { settings: {} }, QUEUE)
+    expect([workOff(bench), statesOf(bench, 3)]).toEqual([[2], ['blocked']])
+    bench.change('retry', 1)
+    expect(workOff(bench)).toEqual([1, 3])
+  })
 })
 
 test('a failed parent is published where its queue does not read, and keeps that copy when it is retried', () => {
@@ -171,14 +201,6 @@ test('outside a queue a failed parent frees its name at once, and dies when it i
   bench.work(2)
   expect(workOff(bench)).toEqual([3])
   expect(bench.state.groups.get('g')!.dead.size).toBe(1)
-})
-
-test('a retried parent that gets a new time still waits for its dead child', () => {
-  const bench = withDeadJob()
-  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
-  retryByFilter(bench, 2)
-  bench.update(2, { delay: 1_000 })
-  expect(statesOf(bench, 2)).toEqual(['blocked'])
 })
 
 test('a dead parent that gets a new time dies again', () => {

@@ -14,7 +14,7 @@ const TINY_LIMITS: Limits = {
   backlogLimits: { groupQueueRangesMax: 2, groupCrowdedRanges: 2 },
 }
 
-const DELETED = { is: 'done', result: null } as const
+const DELETED: Outcome = { is: 'done', result: null }
 const RELEASED = { is: 'retry', error: 'visible again', delayMs: 0 } as const
 
 /** The steps in which time passes, in ms. */
@@ -371,11 +371,11 @@ export class Comparison {
   }
 
   #compareWait(row: Row): void {
-    const { reason, sinceMs, heldBy, tenant, used } = this.#engine.waitOf(row.id)
+    const { reason, sinceMs, heldBy, willFail, tenant, used } = this.#engine.waitOf(row.id)
     const { rate, tenants } = this.#model.settings
     const isOfCost = (tenant === undefined ? rate || undefined : tenants ? tenants.rate : undefined)?.costPerJob
     assert.equal(used, reason === 'rate' && isOfCost ? this.#model.usedBy(tenant) : undefined)
-    const reported = [reason, heldBy ?? tenant ?? []].flat().join(' ')
+    const reported = [reason, heldBy ?? tenant ?? [], willFail ? 'fails' : []].flat().join(' ')
     const reasons = this.#model.reasonsOf(row, this.#engine.hasIdleWorker)
     // An SQS worker counts for a while after its last request.
     if (reasons.includes('noWorker') && this.calls.some(([call]) => call === 'receive'))

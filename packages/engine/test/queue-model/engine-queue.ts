@@ -18,6 +18,7 @@ import {
   type ListedJob,
   nextOffsetOf,
   type Offset,
+  type PackedResult,
   type Packet,
   PacketType,
   type QueuereqPacket,
@@ -424,8 +425,7 @@ export class EngineQueue implements QueueCalls {
   }
 
   #settleReceipt(receipt: string, outcome: Outcome): GomqError | undefined {
-    const result =
-      outcome.is === 'done' && outcome.result !== null ? { value: utf8(outcome.result), code: null, error: null } : null
+    const result = resultOf(outcome)
     const item = { receipt, ...reportOf(outcome), handOver: outcome.is === 'handedOver', result, mayBeLate: true }
     return this.#command<ReceiptErrors>(({ taking }, reply) =>
       taking.settle(SQS_WORKER, [item], this.bench.nowMs, reply),
@@ -436,13 +436,13 @@ export class EngineQueue implements QueueCalls {
     if (!this.#workers.has(id)) return void this.#settleReceipt(this.receipts.get(id)![0]!.receipt, outcome)
     const { connection, job } = this.#workers.get(id)!
     const { dispatchId, offset } = job
-    const result = outcome.is === 'done' ? outcome.result : null
+    const result = resultOf(outcome)
     this.#workers.delete(id)
     this.bench.packet(connection, {
       ...{ type: PacketType.SETTLE, requestId: this.bench.requestId(), subscriptionId: 1 },
       ...reportOf(outcome),
       messages: [dispatchId, offset, offset + 1],
-      results: result === null ? null : [{ offset, value: utf8(result), code: null, error: null }],
+      results: result && [{ offset, ...result }],
     })
     this.#until(() => this.bench.takeSettled(connection)[0])
     if (this.#jobsOf(connection).length === 0) this.bench.sendLeave(connection)
@@ -526,18 +526,20 @@ export class EngineQueue implements QueueCalls {
     reason: JobWaitReason | 'isolation'
     sinceMs: number
     heldBy: number | undefined
+    willFail: boolean | undefined
     tenant: string | undefined
     used: number | undefined
   } {
     const { engine, nowMs } = this.bench
     // A real worker sends a packet each second.
     this.bench.silentMs = 0
-    const { reason, since, heldBy, tenant, isIsolating, used } = engine.listing.waits
+    const { reason, since, heldBy, willFail, tenant, isIsolating, used } = engine.listing.waits
       .ofJobs(QUEUE, [idOf(id)], nowMs)
       .get(idOf(id))!
     return {
       reason: isIsolating ? 'isolation' : reason,
       tenant,
+      willFail,
       used,
       sinceMs: since - START_MS,
       heldBy: heldBy ? Number.parseInt(heldBy, 16) : undefined,
@@ -788,6 +790,12 @@ const valueOfJob = ({ id, value }: NewJob & Pick<Update, 'value'>) =>
   `job ${id}${value === undefined ? '' : ` ${value}`}`
 const utf8 = (text: string) => new TextEncoder().encode(text)
 
+function resultOf(outcome: Outcome): PackedResult | null {
+  if (outcome.is !== 'done') return null
+  if (outcome.unstored) return { value: null, ...outcome.unstored }
+  return outcome.result === null ? null : { value: utf8(outcome.result), code: null, error: null }
+}
+
 /** The fields of SETTLE with which the client reports an outcome. */
 function reportOf(outcome: Outcome) {
   if (outcome.is === 'handedOver') return { outcome: 'returned', delayMs: null, reason: HANDED_OVER } as const
@@ -845,7 +853,8 @@ function everyPage<Page extends { readonly next: number | null }>(read: (after: 
   return pages
 }
 
-function statusOf({ id, state, attempt, atMs, result, error }: ListedJob): Status {
+function statusOf({ id, state, attempt, atMs, result, error, code }: ListedJob): Status {
   const text = result && decodeUtf8(result)
-  return { id: Number.parseInt(id, 16), state, attempt, atMs: atMs && atMs - START_MS, result: text, error }
+  const status = { id: Number.parseInt(id, 16), state, attempt, atMs: atMs && atMs - START_MS, result: text, error }
+  return state === 'done' && code !== null ? { ...status, code } : status
 }

@@ -6,6 +6,7 @@ import {
   churnPrograms,
   costPrograms,
   exclusivePrograms,
+  failingFlowPrograms,
   httpPrograms,
   importPrograms,
   longJobPrograms,
@@ -33,6 +34,7 @@ export function testSeeds(first: number, count: number): void {
   test.for(seeds)('it does so with SQS workers too: GOMQ_SEED=%i', (seed) => check(seed, sqsPrograms, 8))
   test.for(seeds)('it does so with hand-overs and pauses: GOMQ_SEED=%i', (seed) => check(seed, longJobPrograms, 4))
   test.for(seeds)('it does so with suspended jobs: GOMQ_SEED=%i', (seed) => check(seed, waitingPrograms, 6))
+  test.for(seeds)('it does so with flows that fail: GOMQ_SEED=%i', (seed) => check(seed, failingFlowPrograms, 4))
   test.for(seeds)('it does so with kept keys: GOMQ_SEED=%i', (seed) => check(seed, exclusivePrograms, 6))
   test.for(seeds)('it does so with imported jobs: GOMQ_SEED=%i', (seed) => check(seed, importPrograms, 3))
   test.for(seeds)('it does so with HTTP workers: GOMQ_SEED=%i', (seed) => check(seed, httpPrograms, 6))

@@ -162,7 +162,9 @@ const error = of('error x', 'error y')
 const handOver = of<Outcome[]>({ is: 'handedOver' })
 const pauseOf = (delayMs: fc.Arbitrary<number>): fc.Arbitrary<Outcome> =>
   record({ is: of('returned'), delayMs, pauses: of('group', 'tenant') })
+const unstored = of({ code: 'MESSAGE_TOO_LARGE', error: 'too large' }, { code: 'INVALID_ARGUMENT', error: 'no JSON' })
 const outcome = weighted<Outcome>(
+  [1, record({ is: of('done'), result: of(null), unstored })],
   [3, record({ is: of('done'), result: of(null, 'result x', 'result y') })],
   [4, record({ is: of('retry'), error, delayMs: weighted<number | null>([3, of(null, 0)], [1, ms]) })],
   [2, record({ is: of('dead'), error })],
@@ -298,6 +300,23 @@ export const programs: fc.Arbitrary<Program> = programsOf(
     [2, fc.array(crashStep, { maxLength: 40, size: 'max' })],
   ),
 )
+
+const member = record<JobPlan>({ after, onChildFailure: of('fail', 'fail', 'wait') })
+const failingStep = weighted(
+  [3, flowStep],
+  [3, stepOf('add', { jobs: fc.array(fc.oneof(of({}), flowJob, member), { minLength: 2, maxLength: 5 }) })],
+  [4, stepOf('work', { job, outcome: record({ is: of('dead'), error }) })],
+  [3, stepOf('work', { job, outcome })],
+  [2, stepOf('change', { action: of('retry'), job })],
+  [1, stepOf('changeAll', { action: of('retry'), filter })],
+)
+
+/** Random programs of deep flows, whose jobs die while their siblings go on, and are retried. */
+export const failingFlowPrograms: fc.Arbitrary<Program> = record<Program>({
+  steps: fc.array(failingStep, { maxLength: 40, size: 'max' }),
+  settings: record<Settings>({ ...SETTINGS, maxAttempts }),
+  hasTinyLimits: fc.boolean(),
+})
 
 const suspend = stepOf('suspend', {
   job,

@@ -242,6 +242,7 @@ export const RECORDS: ControlRecord[] = [
     wait: { after: [970, 971], dueMs: 0, onChildFailure: 'wait', borrowed: [971], suspendedAt: 970 },
   },
   { kind: 'jobPolled', rowId: 812, count: 2 },
+  { kind: 'childrenDropped', rowId: 812, after: [971, -2] },
   { kind: 'orderKeys', offset: 812, hashes: [4_000_000_000_000_001, 0] },
   { kind: 'jobCheckpoint', rowId: 812, offset: 812, at: 960 },
   {

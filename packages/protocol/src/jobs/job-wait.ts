@@ -55,6 +55,8 @@ export interface JobWaitFacts {
   readonly isPlanned?: boolean | undefined
   /** The id of the job that it waits for. */
   readonly heldBy?: string | undefined
+  /** With `children`: a child has failed, so the job dies when the others have ended. */
+  readonly willFail?: boolean | undefined
   /** The worker that has the job, or that is lost. */
   readonly worker?: string | undefined
 }

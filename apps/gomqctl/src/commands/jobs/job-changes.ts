@@ -23,7 +23,7 @@ const CHANGES = [
     field: 'retried',
     done: 'queued again',
     aliases: [],
-    description: 'retry dead jobs, and reset their attempts',
+    description: 'retry dead jobs with their dead children, and reset their attempts',
     examples: ['welcome-ann', '--state dead', '--kind welcome --error timeout --dry-run'],
   },
   {
@@ -79,15 +79,15 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
         const { reporter, globals } = run
         if (named.length === 0) return changeMatching(change, options, run)
         refuseSelection(options)
-        if (options.dryRun && (one !== 'removeJob' || named.length > 1))
+        if (options.dryRun && (one === 'runJob' || named.length > 1))
           throw usageError(
-            `--dry-run is for jobs that options select${one === 'removeJob' ? ', or for one named job' : '; name no job'}`,
+            `--dry-run is for jobs that options select${one === 'runJob' ? '; name no job' : ', or for one named job'}`,
           )
         const { children, clearCheckpoint } = options
         const more = { ...(children && { children }), ...(clearCheckpoint && { clearCheckpoint }) }
         const unique = [...new Set(named)]
-        if (options.dryRun)
-          return forJob(named[0]!, options, (choice) => makeChange(run, 'removeJob', { ...choice, children }, {}))
+        if (options.dryRun && one !== 'runJob')
+          return forJob(named[0]!, options, (choice) => makeChange(run, one, { ...choice, ...more }, {}))
         const effect: Consequence[] = []
         for (const [i, job] of unique.entries())
           await forJob(job, options, (choice) => ask(globals, one, { ...choice, ...more })).then(
@@ -102,7 +102,8 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
             },
           )
         // The effects of several requests would repeat themselves, so only what else they have changed is shown.
-        const isOwn = ({ fate }: Consequence) => fate === 'removed' && !children
+        const hasOthers = effect.reduce((sum, { count }) => sum + count, 0) > unique.length
+        const isOwn = ({ fate }: Consequence) => (verb === 'retry' ? !hasOthers : fate === 'removed' && !children)
         reporter.report(changedText(change, unique.length))
         for (const line of effectText({ effect: effect.filter((each) => !isOwn(each)) }))
           reporter.report(printable(line))

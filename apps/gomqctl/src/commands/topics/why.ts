@@ -97,6 +97,8 @@ function* aboutMessage(history: MessageHistory, nowMs: number): Generator<string
   } else if (gone === 'delivered') yield `it was delayed, and ${DELAY_OUTCOMES[history.delayOutcome ?? 'unknown']}`
   else if (gone === 'erased') yield 'erased by an operator: nobody gets it, and its history is gone'
   else if (gone === 'unknown') yield 'not in the log any more, if there ever was such a message'
+  else if (history.job?.wait?.willFail)
+    yield 'it fails when its other children have finished, unless its dead child is retried'
   else if (history.job?.state === 'blocked')
     yield `consumers get it when ${history.job.wait?.heldBy ? 'its failed child is retried or removed' : 'the jobs before it have ended'}`
   else if (deliverAt !== null) {

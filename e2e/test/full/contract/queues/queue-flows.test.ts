@@ -61,11 +61,14 @@ test("with 'wait' a parent runs when its dead and its expired child are removed"
   await queue.job(id).result()
 })
 
-test("with 'fail' the ancestors die at once, and when retried wait for a later child with their key", async () => {
-  const { queue, broken, ran, dead } = await flowWorld()
+test("with 'fail' the ancestors die after the last child, and the retry of the first one retries the flow", async () => {
+  const { queue, broken, ran, dead, http } = await flowWorld()
   const slow = await queue.add('slow', { delayMs: HOUR_MS, key: 'k' })
-  const parent = await queue.add('parent', { after: [slow, dead], onChildFailure: 'fail', key: 'k' })
-  const top = await queue.add('top', { after: [parent], onChildFailure: 'fail' })
+  const parent = await queue.add('parent', { after: [slow, dead], key: 'k' })
+  const top = await queue.add('top', { after: [parent] })
+  const wait = { heldBy: dead.id, willFail: true, text: expect.stringContaining('it will fail') }
+  expect(await http.get(parent.id)).toMatchObject({ state: 'blocked', wait })
+  await slow.runNow()
   await expect(top.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
   expect(await parent.status()).toMatchObject({
     state: 'dead',
@@ -73,15 +76,12 @@ test("with 'fail' the ancestors die at once, and when retried wait for a later c
     error: `its child ${dead.id} is dead: no room`,
   })
   broken.clear()
-  expect(await queue.retry()).toBe(3)
-  await dead.result()
-  expect(await queue.counts()).toEqual({ ...NO_JOBS, done: 1, delayed: 1, blocked: 2 })
-  await slow.runNow()
+  await top.retry()
   await top.result()
-  expect(ran).toEqual(['bad', 'slow', 'parent', 'top'])
+  expect(ran).toEqual(['slow', 'bad', 'parent', 'top'])
 })
 
-test("with 'fail' a parent in a paused queue dies, frees its name, and can be retried before its child", async () => {
+test("with 'fail' a parent in a paused queue dies, frees its name, and dies again if its child does", async () => {
   const { mq, broken, dead, http } = await flowWorld()
   const [books, ran] = [mq.queue<string>('books'), [] as string[]]
   await books.pause()
@@ -91,15 +91,29 @@ test("with 'fail' a parent in a paused queue dies, frees its name, and can be re
   await reaches(parent, { state: 'dead' })
   await http.retry(parent.id)
   await expect(parent.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  broken.clear()
   expect(await books.retry()).toBe(1)
   books.work(({ value }) => ran.push(value))
   await books.resume()
-  await next.result()
-  expect(await http.get(parent.id)).toMatchObject({ state: 'blocked', wait: { heldBy: dead.id } })
-  broken.clear()
-  await http.retry(dead.id)
-  await parent.result()
+  await Promise.all([next.result(), parent.result()])
   expect(ran).toEqual(['earlier', 'next', 'parent'])
+})
+
+test('the retry of a parent takes 20,000 dead descendants along', async () => {
+  const { mq } = await queueWorld()
+  const [rows, parts] = [mq.queue('rows'), mq.queue('parts')]
+  const values = Array.from({ length: 10_000 }, (_, value) => ({ value }))
+  const addPart = async () => parts.add('part', { after: await rows.addAll(values) })
+  const top = await parts.add('top', { after: [await addPart(), await addPart()] })
+  const worker = rows.work((job) => job.fail('down'), { concurrency: 500 })
+  worker.on('dead', () => {})
+  await expect(top.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  await worker.close()
+  await top.retry()
+  expect([await rows.counts(), await parts.counts()]).toEqual([
+    { ...NO_JOBS, queued: 20_000 },
+    { ...NO_JOBS, blocked: 3 },
+  ])
 })
 
 test('a cancelled flow spares a job that an earlier add has only duplicated', async () => {
@@ -112,15 +126,14 @@ test('a cancelled flow spares a job that an earlier add has only duplicated', as
   expect(await foreign.status()).toMatchObject({ state: 'queued' })
 })
 
-test('over HTTP a parent dies without a worker, and its cancelled flow spares its duplicates', async () => {
+test('over HTTP the cancelled flow of a failing parent spares its duplicates', async () => {
   const { mq, dead, http } = await flowWorld()
   const queue = mq.queue<string>('idle')
   const [foreign, own] = [await queue.add('foreign'), await queue.add('own')]
   const parent = { queue: 'idle', body: 'p', duplicates: [foreign.id], onChildFailure: 'fail' } as const
   await expect(http.addToQueue({ ...parent, after: [own.id] })).rejects.toThrow('name it in after too')
   const job = queue.job((await http.addToQueue({ ...parent, after: [own.id, foreign.id, dead.id] })).id)
-  await reaches(job, { state: 'dead' })
-  expect(await job.get()).toMatchObject({ value: 'p' })
+  expect(await job.get()).toMatchObject({ state: 'blocked', value: 'p' })
   await job.cancel({ children: true })
   await reaches(own, { state: 'cancelled' })
   expect(await foreign.status()).toMatchObject({ state: 'queued' })
@@ -184,11 +197,10 @@ test.each([
   expect((await idle.add('again', { dedupeId: 'leaf' })).isDuplicate).toBe(action === 'cancel')
 })
 
-test('a failed parent cancels the rest of its flow', async () => {
+test('a failing parent cancels the rest of its flow', async () => {
   const { queue, dead } = await flowWorld()
   const slow = await queue.add('slow', { delayMs: HOUR_MS })
   const parent = await queue.add('parent', { after: [slow, dead], onChildFailure: 'fail' })
-  await reaches(parent, { state: 'dead' })
   expect([await parent.cancel({ children: true }), await parent.cancel({ children: true })]).toEqual([true, false])
   await expect(slow.result()).rejects.toThrow('its parent was cancelled')
 })

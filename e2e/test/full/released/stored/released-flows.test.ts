@@ -7,7 +7,7 @@ import { releasesWith } from '../../../support/released/stored-files.js'
 
 // The parent in `q` has `onChildFailure: 'fail'`, and its child in `children` is dead. Only 0.7.0 queued such a job.
 test.each(releasesWith('published-parent'))(
-  'a parent that release %s has published dies at its turn, and runs once if it is retried first',
+  'a parent that release %s has published dies at its turn, and runs once when it is retried',
   async (version) => {
     const { folder, left } = unpacked<{ writtenAtMs: number; parent: string }>(version, 'published-parent')
     await using broker = await HostedBroker.start(folder, left)
@@ -19,8 +19,6 @@ test.each(releasesWith('published-parent'))(
     queue.work(({ value }) => ran.push(value))
     await reaches(parent, { state: 'dead' })
     await parent.retry()
-    await reaches(parent, { state: 'dead' })
-    for (const name of ['q', 'children']) expect(await mq.queue(name).retry()).toBe(1)
     mq.queue('children').work(() => {})
     await queue.whenEmpty()
     expect(ran.sort()).toEqual(['later', 'published'])

@@ -54,8 +54,8 @@ export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
    */
   readonly after?: Iterable<Job | string> | undefined
   /**
-   * What the job does if one of `after` is dead or cancelled. `'fail'` (default): it dies too, and its handler is not
-   * called. `'wait'`: it is `blocked` until that child is retried or removed. `'run'`: it runs all the same.
+   * What the job does if one of `after` is dead or cancelled. `'fail'` (default): it dies too, once the others have
+   * ended. `'wait'`: it is `blocked` until that child is retried or removed. `'run'`: it runs all the same.
    */
   readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
 }

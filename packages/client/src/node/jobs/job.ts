@@ -389,9 +389,9 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
 
   /**
    * Retries a dead job, with all its attempts. Resolves when the broker has stored that. The job goes on from its
-   * checkpoint, unless you pass `{ clearCheckpoint: true }`.
+   * checkpoint, unless you pass `{ clearCheckpoint: true }`. The dead children that have failed it are retried too.
    *
-   * @throws GomqError WRONG_JOB_STATE  the job is not dead
+   * @throws GomqError WRONG_JOB_STATE  the job is not dead, or one of its children is cancelled or no longer kept
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}
    * @typeParam Ignored  any other argument, which the method gets as a callback
    */
@@ -412,8 +412,9 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
 
   /**
    * Removes the job with its result. An open job never runs, and those that wait for its result get JOB_CANCELLED.
-   * An unfinished child fails a parent with `onChildFailure: 'fail'`, the default, and stays as cancelled. Any other
-   * child that stops its parent leaves the flow, so the parent can go on without it.
+   * An unfinished child fails a parent with `onChildFailure: 'fail'`, the default, and stays as cancelled. A failed
+   * child cannot be removed until such a parent is dead. Any other child that stops its parent leaves the flow, so the
+   * parent can go on without it.
    *
    * @throws GomqError WRONG_JOB_STATE  the job is running, or has ended and its parent still needs it
    * @throws GomqError OUTCOME_UNKNOWN  the job is removed, but a silent worker had fetched it and may have started it

@@ -112,18 +112,15 @@ export class MessageCommands {
     return { done, marked }
   }
 
-  /**
-   * Dead -> ready, as if the messages were new.
-   * @param isAlone  the request is for one job. Then a parent with dead children fails again, and does not wait
-   */
-  revive(offsets: readonly number[], isAlone = false): void {
+  /** Dead -> ready, as if the messages were new. */
+  revive(offsets: readonly number[]): void {
     const { attempts, jobs, locks, ready } = this.#states
     const { group, pending, retries } = this.#parts
     this.#port.context.jobPort.cancelCopies(group.name, offsets)
     for (const offset of offsets) {
       // An earlier request has redriven this message, and its record has not committed yet.
       if (attempts.isRecent(offset)) continue
-      if (!jobs.handleRevived(offset, isAlone)) {
+      if (!jobs.handleRevived(offset)) {
         pending.finish(offset, offset + 1)
         continue
       }

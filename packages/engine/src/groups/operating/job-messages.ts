@@ -258,8 +258,8 @@ export class JobMessages implements MessagesOfGroup {
     return this.#coordinator!.messages.commands.retryAt(offset, dueMs)
   }
 
-  revive(offsets: readonly number[], isAlone?: boolean): void {
-    this.#coordinator!.messages.commands.revive(offsets, isAlone)
+  revive(offsets: readonly number[]): void {
+    this.#coordinator!.messages.commands.revive(offsets)
     this.#groups.dispatchLater(this.#coordinator!)
   }
 

@@ -1,6 +1,7 @@
-import { GomqError, JOBS_FULL_TEXT } from '@gomq/protocol'
+import { FEATURE_LEVEL_DROPPED_CHILDREN, GomqError, JOBS_FULL_TEXT } from '@gomq/protocol'
 import { tableFull } from '../../connections/fenced-request.js'
 import type { EngineContext } from '../../context/engine-context.js'
+import { allowsFeatureLevel } from '../../context/feature-gate.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { JobParents } from '../../job-table/job-parents.js'
 import { QUEUE_RESERVE, REFUSING_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
@@ -109,7 +110,9 @@ export class JobCapacity {
     this.#followUps.reviewOverfull()
     const added = [...jobs.byGroup.values()].reduce(sumOf, NOTHING)
     // The ended children of open parents cannot be evicted. They count as far as they outnumber the lasting jobs.
-    const children = Math.max(0, this.#parents.heldCount - state.jobs.lastingCount)
+    const { heldCount, neededCount } = this.#parents
+    const mayDrop = heldCount > neededCount && allowsFeatureLevel(this.#context, FEATURE_LEVEL_DROPPED_CHILDREN)
+    const children = Math.max(0, (mayDrop ? neededCount : heldCount) - state.jobs.lastingCount)
     const total = capacity.totalWith({ count: added.count + children, extraBytes: added.extraBytes })
     if (capacity.fillOf(added) > 1) throw new GomqError('LIMIT_EXCEEDED', capacity.messageOf(jobs.user, total))
     // Ended jobs are protected up to the size of the lasting ones. So nothing is refused while twice the total fits.

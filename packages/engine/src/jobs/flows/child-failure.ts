@@ -9,6 +9,10 @@ interface FailedChild {
 /** The error of a parent whose child was erased. */
 export const ERASED_CHILD_TEXT = 'one of its children was erased'
 
+/** Why a parent that has given up its done children cannot run. */
+export const DROPPED_CHILDREN_TEXT =
+  'its done children were dropped to make room for new jobs; add a new job, as Repeat in the console does'
+
 /** The error in the dead letter of a parent. It is the only record of which child has failed the parent. */
 export function childFailureText(child: FailedChild | undefined): string {
   return child ? `its child ${child.id} is ${child.stage}` : 'one of its children had failed'

@@ -54,7 +54,7 @@ export class JobStartGate implements Admission {
     }
     const isParent = job.wait !== undefined && job.stage === 'queued'
     const waits = isParent && table.parents.waits(job)
-    if (isParent && table.parents.isDoomed(job)) return 'refused'
+    if (isParent && !waits && table.parents.willFail(job)) return 'refused'
     const command = table.withheld.get(job.rowId)
     const namesake = this.#byName.get(job.name ?? '')
     const free = () => void (this.unpark(offset) && this.#handleFree(offset))

@@ -64,7 +64,7 @@ interface JobSuspenderParts {
  * finished before it suspended, gets a new message at the back of the queue. So does a job that keeps _polling_, which
  * means that it waits only for delayed children.
  *
- * A suspended job keeps its {@link Locks} if the suspension is `exclusive`, and else gives them up.
+ * A suspended job keeps its {@link Locks} unless `exclusive` is false. A job with a key must state that option.
  */
 export class JobSuspender {
   readonly #context: EngineContext
@@ -127,13 +127,13 @@ export class JobSuspender {
     return (orderName ?? name) === undefined ? undefined : { orderName }
   }
 
-  /** Undefined: none. A job with locks must state `exclusive`, unless an earlier suspension has kept them. */
+  /** Undefined: none. A job with a key must state `exclusive`, unless an earlier suspension has kept them. */
   #locksToKeep(rowId: number, { exclusive, group }: SuspendedMessage): Locks | undefined {
     const locks = exclusive === false ? undefined : this.#locksOf(rowId)
-    if (locks === undefined || exclusive || this.#context.jobs.exclusive.has(rowId)) return locks
+    if (locks?.orderName === undefined || exclusive || this.#context.jobs.exclusive.has(rowId)) return locks
     // Neither value is a safe default: one breaks the order of a key, and the other can deadlock a flow.
     return refuse(
-      `a job of the queue ${shown(queueOf(group))} has a key or a unique name, so it needs the option exclusive to suspend; nothing is stored. Pass true to make other jobs with that key or name wait until it has finished, or false to let them run meanwhile`,
+      `a job of the queue ${shown(queueOf(group))} has a key, so it needs the option exclusive to suspend; nothing is stored. Pass true to make other jobs with that key wait until it has finished, or false to let them run meanwhile`,
     )
   }
 

@@ -28,8 +28,8 @@ interface KeptOfBacklog {
   readonly user: string | null
   /** By row: when each job may be forgotten. */
   readonly until: DueRows
-  /** By row: when each job of a group died whose dead letter is still there. These go only if the table is full. */
-  readonly dead: DueRows
+  /** By row, the ends of the jobs that go only if the table is full: done children, and dead jobs outside queues. */
+  readonly lastResort: DueRows
 }
 
 /**
@@ -68,7 +68,7 @@ export class FinishedJobRetention {
     const group = this.#state.groups.get(attributes.group)
     // The setting `keep.dead` removes dead letters, and their jobs follow. A queue keeps the others whatever happens.
     if (stage === 'dead' && group?.dead.has(offset))
-      return jobRulesOf(attributes.group).keepsDead ? undefined : this.#ofRow(row).dead.set(row, atMs)
+      return jobRulesOf(attributes.group).keepsDead ? undefined : this.addAsLastResort(job, row)
     // The parent may never come, because its row was discarded.
     if (this.#state.jobs.awaitsParent(job.rowId) && group !== undefined)
       return this.#keep(row, atMs, Math.max(JOB_KEEP_MS_MAX, this.#keepMsOf(job)))
@@ -78,6 +78,11 @@ export class FinishedJobRetention {
     this.#counted.set(attributes.group, counted)
     counted.set(row, atMs)
     this.#trim(attributes.group)
+  }
+
+  /** Like {@link add}, for a job that stays until the table is full, and its backlog has no other ended job. */
+  addAsLastResort({ atMs }: Job, row: number): void {
+    this.#ofRow(row).lastResort.set(row, atMs)
   }
 
   /** Lets two surplus jobs go for each that comes or goes. So a lower count is reached, in portions. */
@@ -158,18 +163,21 @@ export class FinishedJobRetention {
   }
 
   #takeFirst(own: KeptOfBacklog): DueJob {
-    const { until, dead } = own
-    const due = { row: until.first ?? dead.first!, untilMs: until.firstMs ?? dead.firstMs! + JOB_KEEP_MS_MAX }
+    const { until, lastResort } = own
+    const due = {
+      row: until.first ?? lastResort.first!,
+      untilMs: until.firstMs ?? lastResort.firstMs! + JOB_KEEP_MS_MAX,
+    }
     this.#remove(own, due.row)
     return due
   }
 
   #remove(own: KeptOfBacklog, row: number): void {
     own.until.delete(row)
-    own.dead.delete(row)
+    own.lastResort.delete(row)
     if (own.until.count > 0) return
     this.#deadlines.delete(own)
-    if (own.dead.count === 0) this.#byBacklog.delete(own.backlog)
+    if (own.lastResort.count === 0) this.#byBacklog.delete(own.backlog)
   }
 
   #backlogOf(rowId: number, attributes: JobAttributes): string {
@@ -184,7 +192,7 @@ export class FinishedJobRetention {
     if (own === undefined)
       this.#byBacklog.set(
         backlog,
-        (own = { backlog, user: attributes.user, until: new DueRows(), dead: new DueRows() }),
+        (own = { backlog, user: attributes.user, until: new DueRows(), lastResort: new DueRows() }),
       )
     return own
   }

@@ -1,6 +1,7 @@
-import { isJobEnd, JOB_KEEP_MS_MIN, retentionOf } from '@gomq/protocol'
+import { FEATURE_LEVEL_DROPPED_CHILDREN, isJobEnd, JOB_KEEP_MS_MIN, retentionOf } from '@gomq/protocol'
 import { offsetsOf, pairsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../context/engine-context.js'
+import { allowsFeatureLevel, needFeatureLevel } from '../../context/feature-gate.js'
 import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { GroupPort, MessagesOfGroup } from '../../groups/group-port.js'
@@ -10,7 +11,7 @@ import { GROUP_MESSAGES_PER_TURN, JOB_CHECK_MS, JOBS_SWEPT_PER_TURN, SWEEP_REST_
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
-import { cancelReasonOf, DOOMED, isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
+import { cancelReasonOf, DOOMED, DROPPED_CHILDREN, isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow, PassingEvent } from '../../state/jobs/job-transition.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
@@ -30,6 +31,9 @@ const OPERATORS_REASONS: readonly JobDiagnosis[] = ['erased', 'topicDeleted', 'g
 
 /** Up to this length, looking up each page of a range is faster than sorting the pages of the index. */
 const SHORT_RANGE = 4_096
+
+/** Milliseconds after which a child is offered again that could not be dropped at the log's feature level. */
+const LEVEL_CHECK_MS = 60_000
 
 /** The parts with which {@link JobSweeper} works. */
 export interface JobSweepParts {
@@ -371,6 +375,8 @@ export class JobSweeper implements Timed, TableWatcher {
   #handleChanged(job: JobRow | undefined): void {
     if (job === undefined || !this.#context.jobs.addToList(job)) return
     if (isJobEnd(job.state)) this.#handleEnded(job, this.#context.delivery.nowMs)
+    // Its done children may give way from now on.
+    if (job.state === 'dead' && job.wait) this.#sweeps.set(job.wait.after, job.wait.after.values())
     if (isOpen(job) || this.#context.state.jobs.ending.of(job.rowId)) this.checkJob(job.rowId, 0)
   }
 
@@ -441,7 +447,7 @@ export class JobSweeper implements Timed, TableWatcher {
     if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
     this.#kept.delete(job, state.jobs.rows.rowOf(rowId))
     this.#capacity.spared.release(job)
-    if (job.wait !== undefined) this.#parts.parents.review(job)
+    if (job.wait !== undefined) for (const parent of this.#parts.parents.review(job)) this.checkJob(parent, 0)
     const diagnosis = diagnosisOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
     const mustDie = job.stage === 'queued' && job.detail === DOOMED && !this.#handed.has(rowId)
     if (mustDie && !OPERATORS_REASONS.includes(diagnosis)) return this.#failByChild(job, nowMs)
@@ -528,7 +534,7 @@ export class JobSweeper implements Timed, TableWatcher {
     // The name and the result may quote the message.
     if (state.isErased(job)) return jobs.hasEnded(rowId) ? this.forget(job) : undefined
     if (job.state === 'dead') this.#parts.groups.deadLimits.review(job.attributes.group, job.offset)
-    if (parents.isHeld(rowId)) return
+    if (parents.isHeld(rowId)) return job.state === 'done' ? this.#kept.addAsLastResort(job, row) : undefined
     // An erasure cancels a retry before its own record. That job must not push another out of `keep`.
     if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.checkJob(rowId, nowMs + JOB_CHECK_MS)
     // The next leader finds the name of a cancelled job whose handler still runs only in its row.
@@ -554,7 +560,7 @@ export class JobSweeper implements Timed, TableWatcher {
     if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(rowId) !== undefined) return false
     if (isSkipped) return this.#settle(job, 'skipped')
     // Any other group than a queue dead-letters the parent when it comes to its message.
-    const isDoomed = this.#parts.parents.isDoomed(job) && jobRulesOf(job.attributes.group).ownsMessages
+    const isDoomed = this.#parts.parents.willFail(job) && jobRulesOf(job.attributes.group).ownsMessages
     const oldPlace = isDoomed ? undefined : oldPlaceOf(jobs.stored, job)
     if (oldPlace !== undefined) this.#resume(job, oldPlace, records, nowMs)
     else {
@@ -620,7 +626,7 @@ export class JobSweeper implements Timed, TableWatcher {
   }
 
   /**
-   * Forgets ended jobs whose time is over or whose capacity is needed, unless they were redriven or have got a parent.
+   * Forgets ended jobs whose time is over or whose capacity is needed, unless they were redriven or a parent needs them.
    * @returns what is left of `countMax`
    */
   #expire(countMax: number, records: ControlRecord[], nowMs: number): number {
@@ -630,6 +636,8 @@ export class JobSweeper implements Timed, TableWatcher {
     for (const { row, untilMs } of this.#kept.takeDue(nowMs)) {
       const rowId = state.jobs.rows.rowIdAt(row)
       const job = jobs.isPending(rowId) ? undefined : jobs.get(rowId)
+      if (job?.stage === 'done' && this.#context.budget.keptJobs.isFull)
+        this.#takeFromDeadParents(rowId, records, nowMs)
       if (
         job !== undefined &&
         isJobEnd(job.stage) &&
@@ -648,6 +656,24 @@ export class JobSweeper implements Timed, TableWatcher {
     }
     for (const [group, untilMs] of early ?? []) records.push({ kind: 'jobsDroppedEarly', group, untilMs })
     return left
+  }
+
+  /** If all parents of a done job are dead, they give up their done children: without one, the others are of no use. */
+  #takeFromDeadParents(child: number, records: ControlRecord[], nowMs: number): void {
+    const { jobs } = this.#context
+    const { parents } = this.#parts
+    if (!parents.isHeld(child)) return
+    for (const rowId of parents.parentsOf(child)) if (jobs.isPending(rowId) || jobs.get(rowId)?.stage !== 'dead') return
+    if (!allowsFeatureLevel(this.#context, FEATURE_LEVEL_DROPPED_CHILDREN))
+      return this.checkJob(child, nowMs + LEVEL_CHECK_MS)
+    needFeatureLevel(this.#context, FEATURE_LEVEL_DROPPED_CHILDREN, "dropping a dead job's children", nowMs)
+    for (const rowId of [...parents.parentsOf(child)]) {
+      const { wait, attributes } = jobs.get(rowId)!
+      const after = [...wait!.after.filter((each) => (jobs.get(each)?.stage ?? 'done') !== 'done'), DROPPED_CHILDREN]
+      this.release(rowId)
+      parents.register(rowId, { ...wait!, after }, attributes.group)
+      records.push({ kind: 'childrenDropped', rowId, after })
+    }
   }
 
   /** Whether a job that should be kept until `untilMs` stays, although its capacity is needed. */

@@ -11,6 +11,7 @@ import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/job-transition.js'
 import { endingDescendants, flowEnding } from '../flows/flow-ending.js'
 import { withAncestorsFirst } from '../flows/flow-order.js'
+import type { FlowRetries } from '../flows/flow-retries.js'
 import type { JobSuspender } from '../flows/job-suspender.js'
 import type { JobSweeper, JobSweepParts } from '../maintenance/job-sweeper.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
@@ -18,7 +19,7 @@ import { findJob, type JobAddress } from './job-address.js'
 import type { JobEffect } from './job-effect.js'
 import type { ChangedJobs, JobFilter } from './job-filter.js'
 import type { JobQueries, SelectedJobs } from './job-queries.js'
-import { ADVICE, noLongerKept, whyDiscarded } from './job-refusals.js'
+import { ADVICE, noLongerKept } from './job-refusals.js'
 
 /** A change of all jobs of a filter. Without `states` it is for all that the action fits. */
 export interface BulkChange extends JobFilter {
@@ -36,18 +37,22 @@ export interface JobCommandParts extends JobSweepParts {
   readonly sweep: JobSweeper
   readonly reads: LogReads
   readonly waits: CommandWaits
+  readonly retries: FlowRetries
   /** @internal */
   readonly suspender: JobSuspender
 }
 
 /** What one step of a command changes. */
 interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'effect'> {
+  readonly principal: Principal
+  /** The group that the request is for; undefined: all queues. */
+  readonly group: string | undefined
   /** The groups of the jobs. */
   readonly groups: readonly string[]
   /** Jobs that cannot be changed, or are not in these states, are skipped. Undefined: the one job is refused. */
   readonly states?: readonly JobState[]
-  /** The caller, if the one job is removed with its descendants. */
-  readonly flowRemover?: Principal | undefined
+  /** Whether the one job is removed with its descendants. */
+  readonly withChildren?: boolean
   /** Whether a retried job loses its checkpoint. */
   readonly clearsCheckpoint?: boolean
 }
@@ -79,7 +84,7 @@ const STATES_FOR: Readonly<Record<BulkChange['action'], readonly JobState[]>> = 
 export class JobCommands {
   readonly #context: EngineContext
   readonly #parts: JobCommandParts
-  /** By request: the parents that it has taken ahead of their turn. */
+  /** By request: the jobs that it has taken ahead of their turn. */
   readonly #counted = new WeakMap<object, Set<number>>()
 
   constructor(context: EngineContext, parts: JobCommandParts) {
@@ -87,9 +92,15 @@ export class JobCommands {
     this.#parts = parts
   }
 
-  /** Opens a dead job again, with all its attempts. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
-  retry(principal: Principal, address: JobAddress, reply: ChangeReply, clearsCheckpoint = false): void {
-    this.#changeOne(principal, 'retry', address, reply, { clearsCheckpoint })
+  /** Opens a dead job again, with all its attempts and its dead children. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
+  retry(
+    principal: Principal,
+    address: JobAddress,
+    reply: ChangeReply,
+    clearsCheckpoint = false,
+    effect?: JobEffect,
+  ): void {
+    this.#changeOne(principal, 'retry', address, reply, { clearsCheckpoint, effect })
   }
 
   /** Ends the wait of a delayed or retrying job. It has its place before any job that follows the answer. */
@@ -105,12 +116,13 @@ export class JobCommands {
     withChildren = false,
     effect?: JobEffect,
   ): void {
-    this.#changeOne(principal, 'remove', address, reply, { flowRemover: withChildren ? principal : undefined, effect })
+    this.#changeOne(principal, 'remove', address, reply, { withChildren, effect })
   }
 
   /**
    * Changes some of the jobs of a filter that the user may change, the newest first. So a change that goes on ends,
    * however fast jobs are added, and changes no job twice. It skips the jobs that the command for one would refuse.
+   * A retry also counts the dead descendants in `group` that it takes along.
    * @param group  undefined: all queues. They share one order, so a parent is changed before its children
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_GROUP, NOT_AUTHORIZED
    */
@@ -136,7 +148,8 @@ export class JobCommands {
     const select = () =>
       this.#select(group === undefined ? queries.queuesWith(() => true) : [group], filter, mayChange, (found) => {
         if (found instanceof GomqError) return reply(found)
-        const take = (groups: string[]) => this.#change({ ...found, groups, action, effect, states }, reply)
+        const take = (groups: string[]) =>
+          this.#change({ ...found, principal, group, groups, action, effect, states }, reply)
         if (group !== undefined) return take([group])
         const groups = [...byGroup(this.#rowsOf(found)).keys()]
         waits.whenAllSure(groups, needsHeld, () => take(groups))
@@ -183,16 +196,16 @@ export class JobCommands {
     action: Step['action'],
     address: JobAddress,
     reply: ChangeReply,
-    more?: Pick<Step, 'flowRemover' | 'clearsCheckpoint' | 'effect'>,
+    more?: Pick<Step, 'withChildren' | 'clearsCheckpoint' | 'effect'>,
   ): void {
     const { jobs } = this.#context
     const { rowId, attributes } = findJob(jobs, principal, address)
     checkChangesJob(principal, attributes, action === 'runNow' ? 'run' : action)
+    const { group } = attributes
+    const step = { principal, group, groups: [group], action, rowIds: [rowId], next: null, ...more }
     const ask = (): void =>
-      this.#parts.waits.whenSure(attributes.group, mayBeHeld(jobs.get(rowId)?.stage), () =>
-        jobs.isPending(rowId)
-          ? ask()
-          : this.#change({ groups: [attributes.group], action, rowIds: [rowId], next: null, ...more }, reply),
+      this.#parts.waits.whenSure(group, mayBeHeld(jobs.get(rowId)?.stage), () =>
+        jobs.isPending(rowId) ? ask() : this.#change(step, reply),
       )
     ask()
   }
@@ -203,7 +216,8 @@ export class JobCommands {
     if (step.action === 'remove' && !step.effect?.isDry) return this.#removeWhenBack(step, found, reply)
     const { jobs } = this.#context.state
     // Only its message shows whether the `ttlMs` of a dead job has passed.
-    const offsets = found.flatMap((job) => (step.action === 'retry' && jobs.ttlMsOf(job) > 0 ? job.offset : []))
+    const dead = step.action === 'retry' ? this.#parts.retries.reachedFrom(found) : []
+    const offsets = dead.flatMap((job) => (jobs.ttlMsOf(job) > 0 ? job.offset : []))
     const hasExpired = (batch: Uint8Array) => isExpired(batch, this.#context.delivery.nowMs)
     this.#parts.reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) => {
       if (error) return reply(error)
@@ -237,18 +251,20 @@ export class JobCommands {
     return [...byGroup(some)].flatMap(([group, own]) => this.#parts.waits.fetched(own, group))
   }
 
-  /** Stores the step in one atomic unit. */
+  /** Stores the step in one atomic unit. Only the retry of large flows takes several. */
   #apply(step: Step, expired: ReadonlySet<number>, reply: ChangeReply): void {
     const { jobs, queue, delivery } = this.#context
-    const { action, states, effect, next, flowRemover } = step
+    const { action, states, effect, next, principal, withChildren } = step
     const dryRun = effect?.isDry ? effect.ending : undefined
     const held = new Map(step.groups.map((group) => [group, this.#parts.groups.of(group).held()]))
     const isHeld = ({ attributes, offset }: Job) => held.get(attributes.group)?.has(offset) === true
     const facts = { isHeld, expired, ending: dryRun ?? new Map<number, number>(), isNamed: !states }
     const chosen = states ? this.#chooseAll(step, states, facts) : this.#chooseOne(step, facts)
     if (chosen instanceof GomqError) return reply(chosen)
-    if (flowRemover) this.#parts.groups.flush()
-    const descendants = flowRemover ? endingDescendants(jobs, flowRemover, 'remove', chosen[0]!) : []
+    if (action === 'retry' && !chosen.some((job) => restarts(step, job)))
+      return this.#retry(step, chosen, expired, reply)
+    if (withChildren) this.#parts.groups.flush()
+    const descendants = withChildren ? endingDescendants(jobs, principal, 'remove', chosen[0]!) : []
     if (descendants instanceof GomqError) return reply(descendants)
     if (effect) this.#report(effect, action, [...chosen, ...descendants], facts)
     const unsure = action === 'remove' && !dryRun ? this.#fetched(chosen).length : 0
@@ -257,17 +273,46 @@ export class JobCommands {
     const flow = flowEnding(jobs, descendants, true, reply.by)
     if (action === 'remove') this.#remove(chosen, facts, [...flow, ...recordsOf(reply, result)], reply.by)
     else if (action === 'cancel') this.#cancel(chosen, recordsOf(reply, result), reply.by)
-    else if (restarts(step, chosen[0]!)) this.#restart(chosen[0]!, recordsOf(reply, result))
-    else if (step.clearsCheckpoint) this.#startOver(chosen[0]!, facts, recordsOf(reply, result))
-    else this.#hurry(chosen, facts, recordsOf(reply, result))
+    else if (action === 'retry') this.#restart(chosen[0]!, recordsOf(reply, result))
+    else this.#hurry(chosen, recordsOf(reply, result))
     this.#parts.groups.flush()
-    if (flow.length > 0 || (action === 'retry' && chosen.some((job) => hasDiedOfChild(job) && !restarts(step, job))))
-      return this.#parts.sweep.whenSwept(() => reply(result))
+    if (flow.length > 0) return this.#parts.sweep.whenSwept(() => reply(result))
     const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.rowId)?.stage === 'delayed'
     queue.whenCommitted(() => {
       if (action === 'retry' || action === 'runNow') this.#parts.delayed.handleTick(delivery.nowMs)
       this.#parts.waits.waitWhile(isUnpublished, () => reply(result))
     })
+  }
+
+  #retry(step: Step, chosen: readonly JobRow[], expired: ReadonlySet<number>, reply: ChangeReply): void {
+    const { retries, cancelling, groups, sweep } = this.#parts
+    const { queue } = this.#context
+    const { principal, group, states, effect, next } = step
+    const plan = retries.plan(principal, chosen, expired)
+    if (!states && plan.refused.length > 0) return reply(plan.refused[0]!.error())
+    for (const { job, reason } of plan.refused) effect?.count(job, 'kept', reason)
+    const retried = effect?.isDry ? this.#uncounted(effect, plan.retried) : plan.retried
+    for (const job of retried) effect?.count(job, 'queued')
+    const own = states ? retried.filter(({ attributes }) => attributes.group === (group ?? attributes.group)) : chosen
+    const answer = () => reply({ count: own.length, next })
+    if (effect?.isDry || retried.length === 0) return queue.whenCommitted(answer)
+    const cleared = step.clearsCheckpoint ? this.#startingOver(chosen[0]!) : undefined
+    retries.run(retried, (last) => {
+      const isCleared = cleared !== undefined && last.some(({ rowId }) => rowId === cleared.record.rowId)
+      cancelling.flush([...(isCleared ? [cleared.record] : []), ...recordsOf(reply, { count: own.length, next })])
+      groups.flush()
+      if (cleared !== undefined) queue.whenCommitted(cleared.handleCommitted)
+      // A parent that has no child left to wait for is queued before the answer.
+      if (last.some(hasDiedOfChild)) sweep.whenSwept(answer)
+      else queue.whenCommitted(answer)
+    })
+  }
+
+  /** In a dry run the jobs of earlier steps are still dead, and must not count again. */
+  #uncounted(effect: JobEffect, jobs: readonly JobRow[]): JobRow[] {
+    const counted = this.#counted.get(effect) ?? new Set<number>()
+    this.#counted.set(effect, counted)
+    return jobs.filter(({ rowId }) => !counted.has(rowId) && counted.add(rowId))
   }
 
   #report(effect: JobEffect, action: Step['action'], chosen: readonly JobRow[], facts: Facts): void {
@@ -306,13 +351,15 @@ export class JobCommands {
 
   /** Why the action cannot be taken now. */
   #refusalOf(action: Step['action'], job: JobRow, facts: Facts): string | undefined {
-    const { rowId, state, stage, offset } = job
+    const { rowId, state, stage } = job
     if (action === 'cancel') return undefined
     if (action === 'remove') {
       if (state === 'inWork' || (isJobEnd(state) && facts.isHeld(job)))
         return `a job cannot be removed while a worker has it; ${state === 'inWork' ? ADVICE.inWork : 'wait until its handler has stopped'}`
       const isNeeded =
         isJobEnd(state) && this.#parts.parents.isHeld(rowId, facts.ending) && !this.#leavesFlow(job, facts)
+      if (isNeeded && facts.isNamed && state !== 'done' && this.#parts.parents.hasFailingParent(rowId))
+        return 'its parent fails when its other children have ended; retry this job before that, or remove it afterwards'
       return isNeeded ? 'a parent still needs the end of this job; remove that one first' : undefined
     }
     const rule =
@@ -320,52 +367,42 @@ export class JobCommands {
     if (!STATES_FOR[action].includes(state)) return `${rule}, and this one is ${stateWord(state)}; ${ADVICE[state]}`
     if (stage === 'delayed' && this.#parts.delayed.isLeaving(rowId))
       return 'the job is being changed; ask for its state'
-    if (facts.expired.has(offset)) return 'the ttlMs of the job has passed; add a new job'
-    return state === 'dead' && !this.#isKeptForParent(job) ? whyDiscarded(this.#context.state, job) : undefined
-  }
-
-  /** A queue still has the message of such a job, even if `keep.dead` of an earlier release has discarded it. */
-  #isKeptForParent(job: Job): boolean {
-    const hasMessage = jobRulesOf(job.attributes.group).ownsMessages && !this.#context.state.jobs.isOfDeletedQueue(job)
-    return hasMessage && this.#parts.parents.isHeld(job.rowId)
+    return state === 'dead' ? this.#parts.retries.whyGone(job, facts.expired) : undefined
   }
 
   /**
-   * Whether a removed child is forgotten at once, so that its parent goes on. A cleanup must not start a parent. An
-   * unfinished child first fails the parents that ask for that.
+   * Whether a removed child is forgotten at once, so that its parent goes on. A cleanup must not start a parent. A
+   * child first fails the parents that ask for that.
    */
   #leavesFlow({ rowId, state }: JobRow, { isNamed }: Facts): boolean {
     const { parents } = this.#parts
-    return (
-      isNamed && state !== 'done' && parents.canStopParent(rowId) && (isJobEnd(state) || !parents.canFailParent(rowId))
-    )
+    if (!isNamed || state === 'done' || !parents.canStopParent(rowId)) return false
+    return isJobEnd(state) ? !parents.hasFailingParent(rowId) : !parents.canFailParent(rowId)
   }
 
-  /** Makes dead, delayed and retrying jobs ready for a worker. */
-  #hurry(chosen: readonly JobRow[], facts: Facts, records: readonly ControlRecord[]): void {
+  /** Makes delayed and retrying jobs ready for a worker. */
+  #hurry(chosen: readonly JobRow[], records: readonly ControlRecord[]): void {
     const { nowMs } = this.#context.delivery
     const offsetsAt = (some: readonly JobRow[], wanted: Job['stage']) =>
       some.flatMap(({ stage, offset }) => (stage === wanted ? offset : [])).reverse()
     for (const [group, own] of byGroup(chosen)) {
-      const [messages, dead, waiting] = [this.#parts.groups.of(group), offsetsAt(own, 'dead'), offsetsAt(own, 'queued')]
-      if (dead.length > 0) messages.revive(dead, facts.isNamed)
-      if (waiting.length > 0) messages.retryNow(waiting)
+      const waiting = offsetsAt(own, 'queued')
+      if (waiting.length > 0) this.#parts.groups.of(group).retryNow(waiting)
     }
     const unpublished = offsetsAt(chosen, 'delayed')
     const due = unpublished.length > 0 ? this.#parts.delayed.hurry(unpublished, nowMs) : undefined
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, due?.handleCommitted)
   }
 
-  /** Retries a job without its checkpoint. Reads still add that until the commit, so no worker gets the job before. */
-  #startOver(job: JobRow, facts: Facts, records: readonly ControlRecord[]): void {
-    const { rowId, offset, attributes } = job
-    if (!this.#context.state.jobs.checkpoints.byRowId.has(rowId)) return this.#hurry([job], facts, records)
+  /** Removes the checkpoint of a job, if it has one. Reads add it until the commit, so no worker gets the job before. */
+  #startingOver({ rowId, offset, attributes }: JobRow) {
+    if (!this.#context.state.jobs.checkpoints.byRowId.has(rowId)) return undefined
     const release = this.#parts.waits.withhold(attributes.group, [rowId], false)
-    this.#hurry([job], facts, [{ kind: 'jobCheckpoint', rowId, offset, at: null }, ...records])
-    this.#context.queue.whenCommitted(() => {
+    const handleCommitted = () => {
       this.#parts.groups.of(attributes.group).handleUpdated(offset, { priority: false, value: true })
       release()
-    })
+    }
+    return { record: { kind: 'jobCheckpoint', rowId, offset, at: null } as const, handleCommitted }
   }
 
   /** The children of a suspension belong to the progress that is discarded. The job gets a new message. */

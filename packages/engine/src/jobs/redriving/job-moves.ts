@@ -17,6 +17,7 @@ import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
 import { headerOf, storedRecord } from '../../records/stored-record.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
+import type { FlowRetries } from '../flows/flow-retries.js'
 import type { JobReports } from '../operating/job-reports.js'
 import type { Copy } from './job-copies.js'
 import type { RedriveParts } from './late-finishes.js'
@@ -38,6 +39,8 @@ interface Move extends Copy {
   readonly original: JobRow | undefined
   /** Whether the original runs in place of a new job. So its callers and parents get the result. */
   readonly usesOriginal: boolean
+  /** The dead descendants that must run again with the original, children first. */
+  readonly descendants: readonly JobRow[]
 }
 
 type Answer = (count: number | GomqError) => void
@@ -47,8 +50,10 @@ export class JobMoves {
   readonly #context: EngineContext
   readonly #parts: RedriveParts
   readonly #reports: JobReports
+  readonly #retries: FlowRetries
 
-  constructor(context: EngineContext, parts: RedriveParts, reports: JobReports) {
+  constructor(context: EngineContext, parts: RedriveParts, reports: JobReports, retries: FlowRetries) {
+    this.#retries = retries
     this.#context = context
     this.#parts = parts
     this.#reports = reports
@@ -64,7 +69,8 @@ export class JobMoves {
     this.#choose(request, then)
   }
 
-  #choose(request: MoveRequest, then: Answer): void {
+  /** @param retried  the row ids of the descendants that this request has retried already */
+  #choose(request: MoveRequest, then: Answer, retried: ReadonlySet<number> = new Set()): void {
     const { jobs, state } = this.#context
     const { principal, group, countMax } = request
     const valueAt = ({ offset }: JobRow) => state.jobs.updates.sources.get(offset)
@@ -90,10 +96,17 @@ export class JobMoves {
           if (!(error instanceof GomqError)) throw error
           if (moves.length === 0) return then(error)
         }
+        const descendants = new Map(moves.flatMap((move) => move.descendants).map((job) => [job.rowId, job]))
+        const moved = new Set(moves.flatMap(({ original, usesOriginal }) => (usesOriginal ? original!.rowId : [])))
+        if (descendants.keys().some((rowId) => !moved.has(rowId) && !retried.has(rowId)))
+          return this.#retries.run([...descendants.values()], () => {
+            this.#parts.groups.flush()
+            this.#choose(request, then, retried.union(descendants))
+          })
         const names = [group, ...moves.map(({ topic }) => laneOf(topic))]
         const busy = moves.length === 0 ? group : names.find((name) => !this.#parts.groups.of(name).prepare())
         if (busy === undefined) this.#apply(request, moves, then)
-        else this.#parts.groups.of(busy).whenReady(() => this.#choose(request, then))
+        else this.#parts.groups.of(busy).whenReady(() => this.#choose(request, then, retried))
       })
     })
   }
@@ -126,7 +139,16 @@ export class JobMoves {
     const original = isThere && found.state !== 'cancelled' ? found : undefined
     const mayHaveExpired = original?.state === 'dead' && state.jobs.ttlMsOf(original) > 0
     const usesOriginal = original !== undefined && !mayHaveExpired && !state.jobs.updates.sources.has(job.offset)
-    return { job, original, usesOriginal, topic, record: { ...record, headers }, timestampMs: delivery.nowMs }
+    const descendants = usesOriginal && original.state === 'dead' ? this.#descendantsOf(principal, original) : []
+    const copy = { topic, record: { ...record, headers }, timestampMs: delivery.nowMs }
+    return { job, original, usesOriginal, descendants, ...copy }
+  }
+
+  /** @throws GomqError  the flow of the job cannot be retried */
+  #descendantsOf(principal: Principal, dead: JobRow): JobRow[] {
+    const { retried, refused } = this.#retries.plan(principal, [dead])
+    if (refused.length > 0) throw refused[0]!.error()
+    return retried.slice(0, -1)
   }
 
   /** The source must be ready, so that no change of its settings is pending. */

@@ -27,8 +27,10 @@ export class JobReasons {
   of(job: JobRow): JobWaitFacts {
     const [{ state, jobs, reserve }, facts, nowMs] = [this.#context, this.#facts, this.#nowMs]
     const lastMs = Math.max(job.atMs, jobs.runs.of(job.rowId)?.startedMs ?? 0)
-    if (job.state === 'blocked')
-      return { reason: 'children', since: lastMs, heldBy: jobs.idOf(jobs.parents.failedChildOf(job.rowId) ?? -1) }
+    if (job.state === 'blocked') {
+      const heldBy = jobs.idOf(jobs.parents.failedChildOf(job.rowId) ?? -1)
+      return { reason: 'children', since: lastMs, heldBy, ...(jobs.parents.willFail(job) && { willFail: true }) }
+    }
     const isPublished = job.stage === 'queued'
     const message = isPublished ? facts.stateOf(job.offset) : undefined
     if (message?.state === 'inWork') return this.#withWorker(job, message.member, message.isStarted, lastMs)

@@ -26,11 +26,11 @@ export function countWaits(waits: readonly CountedWait[]): CountedWait[] {
 
 /** A number that is equal for waits that share an entry, or differ only in their tenant or kind. */
 export function causeOf(wait: JobWaitFacts): number {
-  const { reason, tenant, kind, postponements, isIsolating, rate, isPlanned, heldBy } = wait
+  const { reason, tenant, kind, postponements, isIsolating, rate, isPlanned, heldBy, willFail } = wait
   // A key or a name always has a holder, even if the job does not know it. Other holders have failed or are cancelled.
   const isHeldByEnded = heldBy !== undefined && reason !== 'key' && reason !== 'name'
   const isSpecial = (tenant ?? kind ?? postponements ?? isIsolating) !== undefined
-  const flags = [isSpecial, rate !== undefined, isPlanned === true, isHeldByEnded]
+  const flags = [isSpecial, rate !== undefined, isPlanned === true, isHeldByEnded, willFail === true]
   return flags.reduce((cause, flag) => 2 * cause + Number(flag), JOB_WAIT_REASONS.indexOf(reason))
 }
 

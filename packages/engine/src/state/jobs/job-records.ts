@@ -1,4 +1,4 @@
-import { type JobColumns, valueAt } from '@gomq/protocol'
+import { FEATURE_LEVEL_DROPPED_CHILDREN, type JobColumns, valueAt } from '@gomq/protocol'
 import type { RecordFormats } from '../feature.js'
 import { FLOW_ENDED_TYPE, type FlowEndedRecord } from './ending-jobs.js'
 import { type JobAttributes, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
@@ -89,6 +89,8 @@ export type JobRecord =
     }
   /** Follows `jobSuspended` if the job waits only for delayed children. `count` includes this time. */
   | { readonly kind: 'jobPolled'; readonly rowId: number; readonly count: number }
+  /** A dead parent has given up its done children, because the table was full. `after` is what it keeps. */
+  | { readonly kind: 'childrenDropped'; readonly rowId: number; readonly after: readonly number[] }
   | JobCheckpointRecord
   | JobsOutputRecord
   | FlowEndedRecord
@@ -274,6 +276,12 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
     type: JOB_POLLS_TYPE,
     toBody: ({ rowId, count }) => [rowId, count],
     fromBody: ([rowId, count]) => ({ kind: 'jobPolled', rowId, count }),
+  },
+  childrenDropped: {
+    type: 91,
+    level: FEATURE_LEVEL_DROPPED_CHILDREN,
+    toBody: ({ rowId, after }) => [rowId, after],
+    fromBody: ([rowId, after]) => ({ kind: 'childrenDropped', rowId, after }),
   },
   jobCheckpoint: {
     type: JOB_CHECKPOINT_TYPE,

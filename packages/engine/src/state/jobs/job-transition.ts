@@ -54,14 +54,9 @@ export type PassingEvent =
 export type JobEvent =
   | PassingEvent
   | { readonly type: 'unblock'; readonly isDoomed?: boolean }
-  | { readonly type: 'retry'; readonly childLetterOffset?: number | undefined }
+  | { readonly type: 'retry' }
   /** In place of `retry` and `requeue`, for a parent that has died of a child. */
-  | {
-      readonly type: 'block'
-      readonly attributes: JobAttributes
-      readonly dueMs: number
-      readonly childLetterOffset?: number | undefined
-    }
+  | { readonly type: 'block'; readonly attributes: JobAttributes; readonly dueMs: number }
   /** Its handler lets it wait for children. Like a requeued job, it waits under its row id. */
   | { readonly type: 'suspend'; readonly wait: JobWait }
   /** In place of `unblock` and `publish`, for a suspended job that goes on with the message that it had. */
@@ -117,13 +112,7 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
       return afterStep(row, { stage: 'delayed', offset, atMs, attempt: 0, detail: event.isDoomed ? DOOMED : detail })
     case 'block': {
       const job = { ...row, attributes: event.attributes, wait: { ...row.wait!, dueMs: event.dueMs } }
-      return afterStep(job, {
-        stage: 'blocked',
-        offset: row.rowId,
-        atMs,
-        attempt: 0,
-        detail: event.childLetterOffset ?? detail,
-      })
+      return afterStep(job, { stage: 'blocked', offset: row.rowId, atMs, attempt: 0, detail })
     }
     case 'suspend':
       return afterStep({ ...row, wait: event.wait }, { stage: 'blocked', offset: row.rowId, atMs, attempt: 0, detail })
@@ -144,7 +133,7 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
       })
     }
     case 'retry':
-      return afterStep(row, { stage: 'queued', offset, atMs, attempt: 0, detail: event.childLetterOffset ?? detail })
+      return afterStep(row, { stage: 'queued', offset, atMs, attempt: 0, detail })
     case 'finish':
       return afterStep(row, { stage: 'done', offset, atMs, attempt: event.attempt, detail, finisher: event.finisher })
     case 'die':

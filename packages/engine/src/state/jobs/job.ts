@@ -27,6 +27,9 @@ export const NO_DETAIL = -1
 /** The {@link Job.detail} of a parent that is published only to die. It dies even if its child is mended first. */
 export const DOOMED = -2
 
+/** Ends the {@link JobWait.after} of a dead parent that has given up its done children. It can never run again. */
+export const DROPPED_CHILDREN = -2
+
 /** The {@link Job.finisher} for a member without an id, such as a worker over HTTP. Member ids are positive. */
 export const ANONYMOUS_FINISHER = -1
 
@@ -45,7 +48,7 @@ export interface JobAttributes {
 
 /** What a job waits for. */
 export interface JobWait {
-  /** The row ids of its children; -1 for one that the broker did not know. */
+  /** The row ids of its children; -1 for one that the broker did not know. See also {@link DROPPED_CHILDREN}. */
   readonly after: readonly number[]
   /** When its own delay ends, ms since 1970; 0 after a suspension, which has no delay. */
   readonly dueMs: number
@@ -68,7 +71,7 @@ export interface JobStep {
   readonly attempt: number
   /**
    * For `done` the offset of the result, for `dead` that of the dead letter, for `cancelled` a reason's number. For a
-   * parent that is open after a bulk retry: the offset of the newest dead letter that its children had then.
+   * parent that a release up to 0.13.0 has retried: it waits for the children with a dead letter up to this offset.
    */
   readonly detail: number
   /**

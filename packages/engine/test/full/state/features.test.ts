@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|completed|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobPolled|orderKeys|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|loans|usersFile)/.test(
+      !/^(forget|remove|completed|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobPolled|childrenDropped|orderKeys|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|loans|usersFile)/.test(
         kind,
       ),
   ).map((record) => control(record)),
@@ -105,7 +105,7 @@ const LOG: readonly Uint8Array[] = [
   ),
   control(sample('loans')),
   control(sample('completed')),
-  control(sample('jobPolled'), sample('orderKeys')),
+  control(sample('jobPolled'), sample('orderKeys'), sample('childrenDropped')),
   control({
     ...sample('ratesSpent'),
     totals: [],

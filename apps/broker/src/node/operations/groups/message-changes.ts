@@ -1,11 +1,13 @@
 import type { Consequence, MessageSelection } from '@gomq/api'
+import { type BulkChange, type ChangedJobs, JobEffect } from '@gomq/engine'
 import { isOfQueue, type Offset } from '@gomq/protocol'
 import { immediate } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
+import { commandAnswer } from '../command-answer.js'
 import { givenBy } from '../given-by.js'
 import type { Caller, Handlers } from '../handler.js'
 import { StoredBatches } from '../messages/stored-batches.js'
-import { ofGroup, withEffect } from '../plans/effect.js'
+import { jobConsequences, ofGroup, withEffect } from '../plans/effect.js'
 import { countPurge, deadOf } from '../plans/group-plans.js'
 import { storedAnswer, storedChange } from '../stored-change.js'
 import { deadChooser } from './dead-letter-causes.js'
@@ -40,6 +42,7 @@ export function messageChangeHandlers(
     { name, offsets, dryRun }: MessageSelection,
     caller: Caller,
     choose = async (found: readonly Offset[]) => found,
+    flows?: JobEffect,
   ): Promise<Progress> => {
     const { requester, memory } = caller
     checkManages(broker, name, requester)
@@ -52,13 +55,16 @@ export function messageChangeHandlers(
       const step = nextStep(broker, FINDERS[command], name, offsets, from).filter((offset) => offset < end)
       if (step.length === 0) break
       const found = await choose(step)
-      const chosen = command === 'redrive' ? await batches.thatCanComeAgain(found) : found
+      const inFlows = flows ? broker.listing.flowJobsAmong(name, found) : new Map<number, string>()
+      const retried = flows ? await retryFlows(broker, caller, name, [...inFlows.values()], flows) : 0
+      const plain = found.filter((offset) => !inFlows.has(offset))
+      const chosen = command === 'redrive' ? await batches.thatCanComeAgain(plain) : plain
       const next = {
         from: offsets === undefined ? step.at(-1)! + 1 : end,
         end,
-        gone: gone + found.length - chosen.length,
+        gone: gone + plain.length - chosen.length,
       }
-      const after = (count: number) => ({ progress: { ...next, changed: changed + count } })
+      const after = (count: number) => ({ progress: { ...next, changed: changed + retried + count } })
       const outcome = dryRun
         ? after(chosen.length)
         : await storedChange(broker, memory, after, ({ groups }, nowMs, reply) =>
@@ -75,13 +81,15 @@ export function messageChangeHandlers(
   ) =>
     withEffect(
       { name, ...counts },
-      effect.map((each) => ({ ...each, ...ofGroup(name) })),
+      effect.map((each) => ({ ...ofGroup(name), ...each })),
       dryRun,
     )
   return {
     redrive: async (input, caller) => {
       const choose = deadChooser(broker, caller.requester, input)
-      const { changed, gone } = await change('redrive', input, caller, choose)
+      const flows = new JobEffect(caller.requester, input.dryRun === true)
+      const { changed, gone } = await change('redrive', input, caller, choose, flows)
+      const besides = flows.consequences.filter(({ fate, group }) => fate !== 'queued' || group !== input.name)
       return answer(
         input,
         { redriven: changed, ...(gone > 0 && { gone }) },
@@ -92,6 +100,7 @@ export function messageChangeHandlers(
           count: gone,
           reason: 'the time to live has ended, or the topic was deleted',
         },
+        ...jobConsequences(besides),
       )
     },
     discard: async (input, caller) => {
@@ -126,6 +135,23 @@ export function messageChangeHandlers(
       )
     },
   }
+}
+
+/** Retries jobs of flows as `jobs retry` does, so with their dead children. @returns how many are of the group */
+async function retryFlows(broker: Broker, caller: Caller, group: string, ids: string[], effect: JobEffect) {
+  const all = { states: [], kind: null, tenant: null, isNewestFirst: true, limit: CHANGED_AT_ONCE }
+  let retried = 0
+  for (let after: number | null = null, hasMore = ids.length > 0; hasMore; hasMore = after !== null) {
+    const change: BulkChange = { ...all, action: 'retry', ids, after, effect }
+    const { count, next } = await broker.whileServing(
+      commandAnswer<ChangedJobs>(broker, ({ jobCommands }, _, reply) =>
+        jobCommands.changeAll(caller.requester, group, change, reply),
+      ),
+    )
+    retried += count
+    after = next
+  }
+  return retried
 }
 
 function nounOf(group: string): Consequence['noun'] {

@@ -15,12 +15,14 @@ import {
 import {
   type BulkChange,
   type ChangedJobs,
+  type Commands,
   type JobConsequence,
   JobEffect,
   type JobFilter,
   type JobPage,
+  type Reply,
 } from '@gomq/engine'
-import type { JobUpdate } from '@gomq/protocol'
+import type { GomqError, JobUpdate } from '@gomq/protocol'
 import {
   type DelayOptions,
   isJobEnd,
@@ -92,18 +94,6 @@ export function queueHandlers(
   | 'cancelJobs'
   | 'removeJobs'
 > {
-  const change =
-    (command: 'retry' | 'runNow'): Handlers['retryJob'] =>
-    async ({ clearCheckpoint, ...choice }, caller) => {
-      const { answer } = await storedChange(
-        broker,
-        caller.memory,
-        (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
-        ({ jobCommands }, _, reply) =>
-          jobCommands[command](caller.requester, addressOf(choice), givenBy(caller, reply), clearCheckpoint),
-      )
-      return answer
-    }
   return {
     listQueues: ({ after, limit, recent }, { requester, hold }) =>
       answerPage(limit, hold, nameOf, async (countMax) => {
@@ -214,21 +204,23 @@ export function queueHandlers(
       )
       return answer
     },
-    retryJob: change('retry'),
-    runJob: change('runNow'),
-    removeJob: async ({ children, dryRun = false, ...choice }, caller) => {
-      const effect = new JobEffect(caller.requester, dryRun)
+    retryJob: async ({ clearCheckpoint, dryRun = false, ...choice }, caller) =>
+      changeOne(broker, caller, dryRun, ({ jobCommands }, reply, effect) =>
+        jobCommands.retry(caller.requester, addressOf(choice), reply, clearCheckpoint, effect),
+      ),
+    runJob: async (choice, caller) => {
       const { answer } = await storedChange(
         broker,
         caller.memory,
-        (_: ChangedJobs) => ({
-          answer: withEffect(dryRun ? {} : { isChanged: true }, jobConsequences(effect.consequences), dryRun),
-        }),
-        ({ jobCommands }, _, reply) =>
-          jobCommands.remove(caller.requester, addressOf(choice), givenBy(caller, reply), children, effect),
+        (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
+        ({ jobCommands }, _, reply) => jobCommands.runNow(caller.requester, addressOf(choice), givenBy(caller, reply)),
       )
-      return answer as AnswerOf<'removeJob'>
+      return answer
     },
+    removeJob: async ({ children, dryRun = false, ...choice }, caller) =>
+      changeOne(broker, caller, dryRun, ({ jobCommands }, reply, effect) =>
+        jobCommands.remove(caller.requester, addressOf(choice), reply, children, effect),
+      ),
 
     retryJobs: async (input, caller) => {
       const { count, ...rest } = await changeAll(broker, 'retry', input, caller)
@@ -247,6 +239,24 @@ export function queueHandlers(
       return { removed: count, ...rest }
     },
   }
+}
+
+async function changeOne(
+  broker: Broker,
+  caller: Caller,
+  dryRun: boolean,
+  run: (commands: Commands, reply: Reply<ChangedJobs | GomqError>, effect: JobEffect) => void,
+) {
+  const effect = new JobEffect(caller.requester, dryRun)
+  const { answer } = await storedChange(
+    broker,
+    caller.memory,
+    (_: ChangedJobs) => ({
+      answer: withEffect(dryRun ? {} : { isChanged: true }, jobConsequences(effect.consequences), dryRun),
+    }),
+    (commands, _, reply) => run(commands, givenBy(caller, reply), effect),
+  )
+  return answer as AnswerOf<'retryJob' | 'removeJob'>
 }
 
 async function changeAll(broker: Broker, action: BulkChange['action'], input: JobsToChange, caller: Caller) {

@@ -11,7 +11,6 @@ export const WITHOUT_PLAN: Readonly<Partial<Record<OperationName, string>>> = {
   addJobs: ADDS,
   addUser: ADDS,
   addToken: ADDS,
-  retryJob: NAMES_ONE,
   runJob: NAMES_ONE,
   updateJob: NAMES_ONE,
   completeJob: NAMES_ONE,

@@ -60,6 +60,7 @@ export function waitWords(
       text: `the handler of a cancelled job, which still has the slot${named}`,
       advice: `The slot is free when that handler ends or is abandoned. Let handlers react to job.signal, or restart the worker. To see the job: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'cancelled')}`,
     }
+  if (wait.willFail) return failingWords(heldBy, wait.count ?? 1, id)
   if (wait.heldBy !== undefined && reason === 'children') return failedChildWords(heldBy, wait.count ?? 1)
   const words: Record<JobWaitReason, Words> = {
     memory: isOfTenant
@@ -109,6 +110,15 @@ export function waitWords(
   }
   const [text, advice] = words[reason]
   return { text, advice }
+}
+
+/** @param child  undefined if it was erased, or the reader may not know it */
+function failingWords(child: string | undefined, parentCount: number, id: string) {
+  const cause = child && parentCount === 1 ? `its child ${child} is dead or cancelled` : 'a child has failed'
+  return {
+    text: `other children to finish, and then it will fail, because ${cause}`,
+    advice: `To save the flow, retry the dead child: gomqctl jobs retry ${child ?? 'ID'}. To end the flow now: gomqctl jobs cancel ${id} --children`,
+  }
 }
 
 /** @param child  that of the parent that has waited longest; undefined if the reader may not know it */

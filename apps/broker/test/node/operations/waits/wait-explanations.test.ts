@@ -10,6 +10,17 @@ test.each([
 })
 
 test.for([
+  [false, 'its child c1 is dead or cancelled'],
+  [true, 'a child has failed'],
+] as const)(
+  'a parent is said to fail when its other children have finished; names are hidden: %s',
+  ([hides, cause]) => {
+    const { text } = waitWords('$queues/q', { reason: 'children', since: 0, heldBy: 'c1', willFail: true }, hides)
+    expect(text).toBe(`other children to finish, and then it will fail, because ${cause}`)
+  },
+)
+
+test.for([
   [1, false, 'its child c1, which is dead or cancelled'],
   [2, false, 'a dead or cancelled child, such as c1'],
   [1, true, 'a dead or cancelled child'],

@@ -79,9 +79,12 @@ export class JobsAdmin {
     await this.#calls.call('completeJob', choiceOf(job), options)
   }
 
-  /** Retries a dead job, with all its attempts. With `clearCheckpoint` it starts from the beginning. */
-  async retry(job: string | JobChoice, options?: { readonly clearCheckpoint?: boolean } & CallOptions): Promise<void> {
-    await this.#calls.call('retryJob', choiceOf(job), options)
+  /** Retries a dead job and its dead children. With `clearCheckpoint` it starts from the beginning. */
+  retry<IsDry extends boolean = false>(
+    job: string | JobChoice,
+    options?: { readonly clearCheckpoint?: boolean } & DryRunOptions<IsDry>,
+  ): Promise<Outcome<IsDry, { readonly isChanged: true }>> {
+    return this.#calls.change('retryJob', choiceOf(job), options)
   }
 
   /** Ends the wait of a delayed or retrying job. */

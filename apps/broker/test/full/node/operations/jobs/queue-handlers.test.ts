@@ -70,7 +70,7 @@ test('a job is run, retried and removed, and a resent request gets its first ans
   const taken = await take()
   expect(await send('PUT', '/v1/jobs/remove', { id })).toMatchObject({ code: 'WRONG_JOB_STATE' })
   await settle(taken, 'dead')
-  expect(await twice('/v1/jobs/retry', { id })).toEqual({ isChanged: true })
+  expect(await twice('/v1/jobs/retry', { id })).toMatchObject({ isChanged: true })
   expect(await twice('/v1/jobs/remove', { id })).toMatchObject({ isChanged: true })
   await Promise.all([add(), add(), add({ delayMs: '1h' })])
   expect(await twice('/v1/jobs/remove-all', { queue: 'q', states: ['queued'] })).toMatchObject({ removed: 2 })

@@ -1,0 +1,163 @@
+import { type ErrorCode, GomqError } from '@gomq/protocol'
+import { mayChangeJob, maySeeJob } from '../../access/job-access.js'
+import type { Principal } from '../../access/principal.js'
+import type { EngineContext } from '../../context/engine-context.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
+import { hasFailed } from '../../state/jobs/job.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
+import type { CommandWaits } from '../operating/command-waits.js'
+import { whyDiscarded } from '../operating/job-refusals.js'
+import { DROPPED_CHILDREN_TEXT, ERASED_CHILD_TEXT } from './child-failure.js'
+
+/** What a retry of some dead jobs does. */
+export interface RetryPlan {
+  /** The jobs to retry. Each comes after its children. */
+  readonly retried: JobRow[]
+  /** The chosen jobs that stay dead. `reason` names no job, so that many can share it. */
+  readonly refused: { readonly job: JobRow; readonly reason: string; readonly error: () => GomqError }[]
+}
+
+/** A job of a flow, with the row ids of the failed and blocked children that keep it from running. */
+interface Member {
+  readonly job: JobRow
+  readonly children: readonly number[]
+}
+
+/** A job that keeps a flow from being retried. */
+interface Obstacle {
+  readonly job: JobRow
+  readonly code: ErrorCode
+  readonly why: string
+}
+
+/**
+ * Retries dead jobs together with the dead descendants that stop them (docs/decisions/0125).
+ *
+ * A large flow takes several atomic units, and its parent comes last. So a parent never runs into a child that is still
+ * to be retried, and after a crash the same request finishes the work.
+ */
+export class FlowRetries {
+  readonly #context: EngineContext
+  readonly #groups: GroupPort
+  readonly #waits: CommandWaits
+
+  constructor(context: EngineContext, groups: GroupPort, waits: CommandWaits) {
+    this.#context = context
+    this.#groups = groups
+    this.#waits = waits
+  }
+
+  /** The dead jobs that a retry of these would reach. */
+  reachedFrom(chosen: readonly JobRow[]): JobRow[] {
+    return this.#membersOf(chosen).flatMap(({ job }) => (job.stage === 'dead' ? job : []))
+  }
+
+  /**
+   * Changes nothing. A chosen job is retried with all its dead descendants, or with none.
+   * @param chosen  dead jobs, whose permissions and messages the caller has checked
+   * @param expired  the messages whose `ttlMs` is known to have passed
+   */
+  plan(principal: Principal, chosen: readonly JobRow[], expired?: ReadonlySet<number>): RetryPlan {
+    const members = this.#membersOf(chosen)
+    const checked = new Set(chosen.map(({ rowId }) => rowId))
+    const obstacles = new Map<number, Obstacle>()
+    for (const { job, children } of members) {
+      const below = obstacles.get(children.find((child) => obstacles.has(child)) ?? -1)
+      const own = checked.has(job.rowId) ? undefined : this.#obstacleInChild(principal, job, expired)
+      const obstacle = own ?? this.#lackOfChildren(job) ?? below
+      if (obstacle !== undefined) obstacles.set(job.rowId, obstacle)
+    }
+    const taken = checked.difference(obstacles)
+    for (const { job, children } of members.toReversed())
+      if (taken.has(job.rowId)) for (const child of children) taken.add(child)
+    return {
+      retried: members.flatMap(({ job }) => (job.stage === 'dead' && taken.has(job.rowId) ? job : [])),
+      refused: chosen.flatMap((job) =>
+        obstacles.has(job.rowId) ? this.#refusalOf(principal, job, obstacles.get(job.rowId)!) : [],
+      ),
+    }
+  }
+
+  /** Why the message of a dead job cannot be dispatched again; undefined: it can. */
+  whyGone(job: JobRow, expired?: ReadonlySet<number>): string | undefined {
+    const { state, jobs } = this.#context
+    if (expired?.has(job.offset)) return 'the ttlMs of the job has passed; add a new job'
+    // A queue still has the message of a child, even if its dead letter was discarded.
+    const hasMessage = jobRulesOf(job.attributes.group).ownsMessages && !state.jobs.isOfDeletedQueue(job)
+    return hasMessage && jobs.parents.isHeld(job.rowId) ? undefined : whyDiscarded(state, job)
+  }
+
+  /**
+   * Retries the jobs of a plan, except those that have moved on meanwhile.
+   * @param finish  gets the jobs of the last portion, which are retried in memory, and must flush them at once
+   */
+  run(retried: readonly JobRow[], finish: (last: readonly JobRow[]) => void, from = 0): void {
+    const { jobs, queue } = this.#context
+    const to = from + JOBS_CHANGED_AT_ONCE
+    const portion = retried.slice(from, to)
+    this.#waits.whenAllReady([...new Set(portion.map(({ attributes }) => attributes.group))], () => {
+      const dead = portion
+        .flatMap(({ rowId }) => (jobs.isPending(rowId) ? [] : (jobs.get(rowId) ?? [])))
+        .filter((job) => job.stage === 'dead' && this.whyGone(job) === undefined)
+        .sort((a, b) => a.rowId - b.rowId)
+      for (const [group, own] of Map.groupBy(dead, ({ attributes }) => attributes.group))
+        this.#groups.of(group).revive(own.map(({ offset }) => offset))
+      if (to >= retried.length) return finish(dead)
+      this.#groups.flush()
+      queue.whenCommitted(() => this.run(retried, finish, to))
+    })
+  }
+
+  /** Each comes after its children. A flow may be too deep for recursion. */
+  #membersOf(chosen: readonly JobRow[]): Member[] {
+    const [seen, ordered] = [new Map<number, Member>(), new Set<Member>()]
+    for (const stack = [...chosen]; stack.length > 0;) {
+      const job = stack.at(-1)!
+      const member = seen.get(job.rowId)
+      if (member !== undefined) {
+        ordered.add(member)
+        stack.pop()
+        continue
+      }
+      const children = this.#stoppingChildrenOf(job)
+      seen.set(job.rowId, { job, children: children.map(({ rowId }) => rowId) })
+      for (const child of children.reverse()) if (!seen.has(child.rowId)) stack.push(child)
+    }
+    return [...ordered]
+  }
+
+  #stoppingChildrenOf({ wait, stage }: JobRow): JobRow[] {
+    const { jobs } = this.#context
+    if (wait === undefined || stage === 'cancelled') return []
+    const stops = (child: JobRow) =>
+      child.state === 'blocked' || (wait.onChildFailure !== undefined && hasFailed(child))
+    return wait.after.flatMap((rowId) => jobs.get(rowId) ?? []).filter(stops)
+  }
+
+  #obstacleInChild(principal: Principal, job: JobRow, expired?: ReadonlySet<number>): Obstacle | undefined {
+    if (job.stage === 'cancelled') return wrongState(job, 'it is cancelled; remove it to go on without it')
+    if (job.stage !== 'dead') return undefined
+    if (mayChangeJob(principal, job.attributes)) return wrongState(job, this.whyGone(job, expired))
+    const why = `you need the right to ${jobRulesOf(job.attributes.group).permissions.toChange}`
+    return { job, code: 'NOT_AUTHORIZED', why: `${why}; an administrator can give it with gomqctl users` }
+  }
+
+  #lackOfChildren(job: JobRow): Obstacle | undefined {
+    const { parents } = this.#context.jobs
+    if (parents.hasDroppedChildren(job.rowId)) return wrongState(job, DROPPED_CHILDREN_TEXT)
+    const isErased = job.wait?.onChildFailure === 'fail' && parents.hasErasedChild(job.rowId)
+    return isErased ? wrongState(job, `${ERASED_CHILD_TEXT}; add a new job`) : undefined
+  }
+
+  #refusalOf(principal: Principal, chosen: JobRow, { job, code, why }: Obstacle): RetryPlan['refused'][number] {
+    const about = (name: string) => (job.rowId === chosen.rowId ? why : `${name} of its flow cannot be retried: ${why}`)
+    const name = maySeeJob(principal, job.attributes) ? `the job ${this.#context.jobs.idOf(job.rowId)}` : 'a job'
+    return { job: chosen, reason: about('a job'), error: () => new GomqError(code, about(name)) }
+  }
+}
+
+function wrongState(job: JobRow, why: string | undefined): Obstacle | undefined {
+  return why === undefined ? undefined : { job, code: 'WRONG_JOB_STATE', why }
+}
