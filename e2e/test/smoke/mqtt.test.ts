@@ -75,7 +75,7 @@ test('MQTT clients, native clients and HTTP see the same messages', async () => 
 
   const values: unknown[] = []
   for await (const message of messages) if (values.push(message.value) === 6) break
-  expect(values.slice(4)).toEqual(['21.5 °C', Uint8Array.of(0xff, 0)])
+  expect(values.slice(4)).toEqual(['21.5 °C', Buffer.of(0xff, 0)])
   const listed = await fetch(`${broker.httpUrl}/v1/messages?topic=all/device`)
   expect(await listed.json()).toMatchObject({
     message_list: [

@@ -203,6 +203,7 @@ export {
   GROUP_NAME_BYTES_MAX,
   GROUP_PRIORITY_MAX,
   GROUP_REASON_LENGTH_MAX,
+  JSON_DEPTH_MAX,
   LIVE_TOPICS_MAX,
   LOG_RUNS_MAX,
   MESSAGE_BYTES_LIMIT,
@@ -526,8 +527,9 @@ export {
   validateTopicName,
 } from './topics/topic-name.js'
 export { hasHiddenData } from './value/hidden-data.js'
-export { parseJson } from './value/json-reader.js'
+export { endOfString, parseJson } from './value/json-reader.js'
 export { packedPieces, packedText } from './value/packed-text.js'
+export { valueBytes } from './value/value-bytes.js'
 export { jsonOf } from './value/value-json.js'
 export { pathText } from './value/value-path.js'
 export { unpackValue } from './value/value-reader.js'

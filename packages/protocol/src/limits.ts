@@ -103,6 +103,9 @@ export const MSGPACK_ELEMENTS_MAX = 100_000
  */
 export const VALUE_DEPTH_MAX = 512
 
+/** The same for JSON, with the levels that a request puts around a value, as in `{"jobs": [{"body": ...}]}`. */
+export const JSON_DEPTH_MAX: number = VALUE_DEPTH_MAX + 8
+
 /**
  * Number of array elements, object names and object values in a message's value. Each object adds
  * {@link VALUE_OBJECT_WEIGHT} to the count. Prevents a small message from needing a large heap when it is decoded.

@@ -18,7 +18,7 @@ export function plainValueOf(message: string | Uint8Array, which: number | strin
     return refuse((cause as GomqError).message, cause)
   }
   try {
-    return new PlainValue(parseJson(text, parseJsonText), message.length)
+    return new PlainValue(parseJson(text, parseJsonText, { packedParts: 'all' }), message.length)
   } catch (cause) {
     return refuse((cause as GomqError).message, cause)
   }

@@ -4,7 +4,7 @@ import { reachableBufferBytes } from '../../support/audits/reachable-buffers.js'
 import { allOf, startJobWorld } from '../../support/clients/job-world.js'
 
 const COUNT = 300
-const values = Array.from({ length: COUNT }, (_, i) => new Uint8Array(100).fill(i))
+const values = Array.from({ length: COUNT }, (_, i) => Buffer.alloc(100, i))
 
 /** Expects that the first, a middle and the last item each hold their own bytes, and at most 4 KiB. */
 async function expectSmall(items: readonly unknown[]): Promise<void> {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { queueWorld } from '../../support/clients/queue-world.js'
 
-const bytes = z.instanceof(Uint8Array).transform((value) => [...value])
+const bytes = z.instanceof(Buffer).transform((value) => [...value])
 const reading = z.object({ celsius: z.number() })
 const error = (pattern: RegExp) => ({ error: expect.stringMatching(pattern) })
 

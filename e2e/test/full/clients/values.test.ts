@@ -74,13 +74,36 @@ test('numbers in a JSON request stay exact, or are refused with their path', asy
   expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining('body.ids[0]')])
 })
 
+test('JSON that comes over HTTP leaves with its order and its numbers, and is plain for Node.js', async () => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const value = '{"42":1.0,"7":[2,{"b":0.0,"1":-3.0}]}'
+  const send = async (method: string, path: string, body?: string) => {
+    const headers = { 'content-type': 'application/json' }
+    return (await fetch(`${broker.httpUrl}/v1/${path}`, { method, headers, ...(body && { body }) })).text()
+  }
+  const { id } = JSON.parse(await send('POST', 'jobs', `{"queue":"q","body":${value},"priority":1.0}`))
+  const taken = await send('POST', 'groups/take', '{"queue":"q"}')
+  const receipt = JSON.stringify(JSON.parse(taken).items[0].receipt)
+  await send('POST', 'groups/extend', `{"receipts":[${receipt}],"progress":${value}}`)
+  await send('POST', 'jobs/output', `{"id":"${id}","receipt":${receipt},"sequence":0,"chunks":[${value}]}`)
+  await send('PUT', 'jobs/update', `{"id":"${id}","receipt":${receipt},"sequence":1,"checkpoint":${value}}`)
+  const running = await send('GET', `jobs?id=${id}`)
+  for (const name of ['value', 'progress', 'checkpoint']) expect(running).toContain(`"${name}":${value}`)
+  await send('POST', 'groups/settle', `{"items":[{"receipt":${receipt},"outcome":"done","result":${value}}]}`)
+  expect(taken).toContain(`"value":${value}`)
+  expect(await send('GET', `jobs?id=${id}`)).toContain(`"result":${value}`)
+  expect(await send('GET', `jobs/chunks?id=${id}`)).toContain(`"value":${value}`)
+  expect(await mq.queue('q').job(id).result()).toStrictEqual(JSON.parse(value))
+})
+
 /** What the client guide's table says about a value that is not refused. */
 function expected(value: unknown): unknown {
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : value
   if (value instanceof String || value instanceof Number || value instanceof Boolean) return value.valueOf()
-  if (value instanceof Uint8ClampedArray) return new Uint8Array(value)
+  if (value instanceof Uint8Array || value instanceof Uint8ClampedArray) return Buffer.from(value)
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? null : value
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
+  if (typeof value !== 'object' || value === null) return value
   // As in JSON, undefined in a list becomes null.
   if (Array.isArray(value) || value instanceof Set) return Array.from(value, (each) => expected(each) ?? null)
   const object: Record<string, unknown> = Object.create(null) as Record<string, unknown>

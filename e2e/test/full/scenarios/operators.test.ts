@@ -88,14 +88,10 @@ program('a route that removes the jobs of an undefined tenant removes none of ot
   expect((await exports.counts()).queued, 'jobs of others').toBe(3)
 })
 
-program(
-  'an admin page lists jobs although its visitor has chosen no filter',
-  { knownFault: { reason: 'a read refuses a filter that is undefined', shows: 'the filter kind is undefined' } },
-  async ({ queue }) => {
-    const mails = queue('mails')
-    await mails.addAll(backlog(2, { kind: 'welcome' }))
+program('an admin page lists jobs although its visitor has chosen no filter', async ({ queue }) => {
+  const mails = queue('mails')
+  await mails.addAll(backlog(2, { kind: 'welcome' }))
 
-    const query: Record<string, string> = {}
-    expect(await mails.page({ kind: query['kind']!, limit: 20 })).toMatchObject({ total: 2 })
-  },
-)
+  const query: Record<string, string> = {}
+  expect(await mails.page({ kind: query['kind'], limit: 20 })).toMatchObject({ total: 2 })
+})

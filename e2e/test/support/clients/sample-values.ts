@@ -21,7 +21,7 @@ const same = (...values: unknown[]) => values.map((value): Sample => [value, val
 /** By the beginning of their row in the manual. */
 export const ARRIVING: Record<string, readonly Sample[]> = {
   'text,': same('é🎉', true, null),
-  '`Uint8Array`': [Buffer.of(1), Uint8Array.of(1).buffer].map((bytes) => [bytes, Uint8Array.of(1)]),
+  '`Uint8Array`': [Buffer.of(1), Uint8Array.of(1), Uint8Array.of(1).buffer].map((bytes) => [bytes, Buffer.of(1)]),
   'a number': same(65, -0, 0.5, Number.NaN),
   'a bigint': [[7n, 7], ...same(2n ** 60n + 1n)],
   'a `Date`': same(new Date(1_800_000_000_123)),

@@ -6,7 +6,7 @@ import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
 /** What each job writes before its checkpoint. Behind it, the job writes `late`. */
-const KEPT = ['ü'.repeat(500), { at: new Date(1000) }, Uint8Array.of(0, 255)]
+const KEPT = ['ü'.repeat(500), { at: new Date(1000) }, Buffer.of(0, 255)]
 const FIRST_ATTEMPT = [...KEPT, 'late']
 const SETTINGS = { retry: { delaysMs: [HOUR_MS] }, ackTimeoutMs: HOUR_MS }
 const never = () => new Promise(() => {})

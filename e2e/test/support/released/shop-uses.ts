@@ -6,7 +6,7 @@ import type { HostedBroker } from './hosted-broker.js'
 import { echo, echoOf, HOUR_MS, jobsOf, VARIANTS } from './queue-jobs.js'
 
 const HEADERS = { trace: 'ü🙂', raw: new Uint8Array([0, 255]) }
-const VALUES = ['text', '', new Uint8Array([0, 1, 255]), { deep: [1, null, 'x', { a: true }] }, 12.5, null]
+const VALUES = ['text', '', Buffer.of(0, 1, 255), { deep: [1, null, 'x', { a: true }] }, 12.5, null]
 const ORDERS = VALUES.map((value, i) => ({
   ...{ value, headers: HEADERS, timestamp: 1_760_000_000_000 + i },
   key: i % 2 === 0 ? `k${i}` : new Uint8Array([i, 255]),

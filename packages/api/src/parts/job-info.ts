@@ -5,7 +5,7 @@ import { JOB_WAIT, type JobWaitInfo } from './job-wait.js'
 import { MESSAGE_SHAPES, type MessageJson } from './stored-message.js'
 import { PROCESS_SHAPES } from './worker-process.js'
 
-/** A job as the admin API shows it. The children of a job and the history of a message lack the optional fields. */
+/** A job as the admin API shows it. The children of a job and the history of a message lack most optional fields. */
 export interface JobInfo extends WorkerProcess {
   readonly id: string
   readonly group: string

@@ -39,7 +39,14 @@ export {
   type JobUpdateOptions,
 } from './jobs/job.js'
 export type { JobDetails } from './jobs/job-details.js'
-export type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } from './jobs/job-lists.js'
+export type {
+  JobChangeFilter,
+  JobCounts,
+  JobFilter,
+  JobListOptions,
+  JobPage,
+  JobRemoveOptions,
+} from './jobs/job-lists.js'
 export type { JobOptions } from './jobs/job-options.js'
 export type { JobOutputOptions, NodeResponse, ServeOutputOptions } from './jobs/job-output.js'
 export type { JobEnd } from './jobs/job-results.js'

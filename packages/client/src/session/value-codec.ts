@@ -12,6 +12,7 @@ import {
   parseJson,
   parseJsonText,
   unpackValue,
+  valueBytes,
 } from '@gomq/protocol'
 
 /** A value and its headers as a record stores them. */
@@ -60,7 +61,7 @@ function withoutMsgpackType(headers: Headers | null): Headers | null {
  */
 export function decodeValue(bytes: Uint8Array, isText: boolean, headers: Headers | null): unknown {
   if (isText) return decodeText(bytes)
-  if (headers === null || headers[CONTENT_TYPE_HEADER] !== MSGPACK_CONTENT_TYPE) return bytes
+  if (headers === null || headers[CONTENT_TYPE_HEADER] !== MSGPACK_CONTENT_TYPE) return valueBytes(bytes)
   try {
     return unpackValue(bytes)
   } catch (cause) {
@@ -72,7 +73,8 @@ export function decodeValue(bytes: Uint8Array, isText: boolean, headers: Headers
 export function asArriving(value: unknown): unknown {
   if (typeof value === 'string') return value
   try {
-    return bytesOf(value) ?? unpackValue(packValue(value))
+    const bytes = bytesOf(value)
+    return bytes === undefined ? unpackValue(packValue(value)) : valueBytes(bytes)
   } catch {
     return value
   }

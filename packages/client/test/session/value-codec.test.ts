@@ -12,7 +12,10 @@ test('text and bytes are sent unchanged', () => {
     { value: 'x', headers: null },
     { value: bytes, headers: null },
   ])
-  expect([decodeValue(new Uint8Array([0x78]), true, null), decodeValue(bytes, false, null)]).toEqual(['x', bytes])
+  expect([decodeValue(new Uint8Array([0x78]), true, null), decodeValue(bytes, false, null)]).toEqual([
+    'x',
+    Buffer.of(1),
+  ])
 })
 
 test('plain data is the same after encoding and decoding, and a header beside those of the program marks it', async () => {

@@ -10,6 +10,14 @@ export function hasHiddenData(instance: object): boolean {
   return Object.keys(instance).length === 0 && (Symbol.toStringTag in instance || Reflect.ownKeys(prototype).length > 1)
 }
 
+/** Whether the class of an instance gives it methods or getters, which a copy of its fields lacks. */
+export function hasMethods(instance: object): boolean {
+  const prototype: object = Object.getPrototypeOf(instance)
+  // `Object.prototype`, also that of another realm.
+  if (Object.getPrototypeOf(prototype) === null) return false
+  return Reflect.ownKeys(prototype).some((name) => name !== 'constructor') || hasMethods(prototype)
+}
+
 function hasPrivateFields(type: unknown): boolean {
   if (typeof type !== 'function') return false
   if (!usesPrivateFields.has(type)) {

@@ -1,37 +1,90 @@
 import { GomqError } from '../errors.js'
-import { VALUE_DEPTH_MAX } from '../limits.js'
+import { JSON_DEPTH_MAX, VALUE_DEPTH_MAX } from '../limits.js'
+import { OrderedObject, WholeFloat } from './json-forms.js'
 import { pathText } from './value-path.js'
 
-/**
- * Matches if the text may contain an integer beyond 2^53 or a number beyond the range of a double: 16 digits before the
- * point, or an exponent of three digits.
- */
-const LARGE_NUMBER = /(?<![\d.])\d{16}|\de\+?\d{3}/i
+const [SPACE, QUOTE, COMMA, POINT, ZERO, NINE, BACKSLASH, LETTER_E] = [0x20, 0x22, 0x2c, 0x2e, 0x30, 0x39, 0x5c, 0x65]
+
+/** `[` and `]`. With the bit 0x20 they are `{` and `}`. */
+const [OPEN, CLOSE] = [0x5b, 0x5d]
 
 /** Digits of the largest integer that JavaScript writes without an exponent. */
 const PLAIN_DIGITS_MAX = 21
 
+/** Integers with fewer digits are below 2^53. */
+const UNSAFE_DIGITS_MIN = 16
+
 const INT64_MIN = -(2n ** 63n)
 const UINT64_MAX = 2n ** 64n - 1n
+
+/** Options of {@link parseJson}. */
+interface JsonOptions {
+  /**
+   * Whether an integer of more than 64 bits is left for `packValue` to refuse. It becomes a bigint of more than 64 bits,
+   * which may lack its last digits.
+   */
+  readonly allowsOverflow?: boolean
+  /**
+   * The parts that are only packed: the whole text, or the fields with these names at any depth. They keep the order
+   * of their names and the `.0` of their numbers, in objects that only `packValue` and `JSON.stringify` understand.
+   */
+  readonly packedParts?: 'all' | ReadonlySet<string>
+}
 
 /**
  * Parses JSON like `JSON.parse`, but without losing precision: integers beyond 2^53 become a bigint.
  *
- * @param parse           parses the text first; it also decides whether the text is valid JSON
- * @param allowsOverflow  whether an integer of more than 64 bits is left for `packValue` to refuse. It becomes a
- *   bigint of more than 64 bits, which may lack its last digits
+ * @param parse  parses the text first; it also decides whether the text is valid JSON
  * @throws GomqError INVALID_ARGUMENT  a number does not fit into 64 bits or a double; the message says where it is
  * @throws SyntaxError  from `parse`: the text is not valid JSON
  */
 export function parseJson(
   text: string,
   parse: (text: string) => unknown = JSON.parse,
-  allowsOverflow = false,
+  options: JsonOptions = {},
 ): unknown {
-  if (!LARGE_NUMBER.test(text)) return parse(text)
+  if (!mayLose(text, options.packedParts !== undefined)) return parse(text)
   // The first result is not kept, so that the heap never has both.
   parse(text)
-  return new JsonReader(text, allowsOverflow).read(0)
+  return new JsonReader(text, options).read(0, options.packedParts === 'all')
+}
+
+/**
+ * Whether `JSON.parse` may lose something: the digits of a large number, and with `keepsForm` a `.0` or the order of
+ * names. The text need not be valid. Regular expressions take longer, because they cannot skip strings.
+ */
+function mayLose(text: string, keepsForm: boolean): boolean {
+  for (let at = 0; at < text.length; at++) {
+    const start = at
+    let code = text.charCodeAt(at)
+    if (code === QUOTE) {
+      at = endOfString(text, at)
+      const isSuspect = keepsForm && isDigit(text.charCodeAt(start + 1)) && isDigit(text.charCodeAt(at - 1))
+      if (isSuspect && (text[at + 1] === ':' || text.charCodeAt(at + 1) <= SPACE)) return true
+    } else if (isDigit(code)) {
+      while (isDigit(code)) code = text.charCodeAt(++at)
+      if (at - start >= UNSAFE_DIGITS_MIN) return true
+      let isWhole = code === POINT
+      if (isWhole)
+        for (code = text.charCodeAt(++at); isDigit(code); code = text.charCodeAt(++at)) isWhole &&= code === ZERO
+      if ((code | 0x20) === LETTER_E ? text[at + 1] !== '-' : isWhole && keepsForm) return true
+    }
+  }
+  return false
+}
+
+function isDigit(code: number): boolean {
+  return code >= ZERO && code <= NINE
+}
+
+/** The index of the quote that ends the JSON string at `start`, or the length of the text. */
+export function endOfString(json: string, start: number): number {
+  for (let at = json.indexOf('"', start + 1); at >= 0; at = json.indexOf('"', at + 1)) {
+    let before = at - 1
+    while (json.charCodeAt(before) === BACKSLASH) before--
+    if ((at - before) % 2 === 1) return at
+  }
+  return json.length
 }
 
 /**
@@ -41,98 +94,105 @@ export function parseJson(
  */
 class JsonReader {
   readonly #text: string
-  readonly #allowsOverflow: boolean
+  readonly #options: JsonOptions
   readonly #path: (string | number)[] = []
   #at = 0
 
-  constructor(text: string, allowsOverflow: boolean) {
+  constructor(text: string, options: JsonOptions) {
     this.#text = text
-    this.#allowsOverflow = allowsOverflow
+    this.#options = options
   }
 
-  read(depth: number): unknown {
+  read(depth: number, isPacked: boolean): unknown {
     const first = this.#next()
-    if (first === '"') return this.#string()
-    if (first === '[' || first === '{') {
-      if (depth === VALUE_DEPTH_MAX) this.#refuse(`is nested deeper than ${VALUE_DEPTH_MAX}`)
+    if (first === QUOTE) return this.#string(isPacked)
+    if ((first & ~0x20) === OPEN) {
+      if (depth === JSON_DEPTH_MAX) this.#refuse(`is nested deeper than ${VALUE_DEPTH_MAX}`, depth)
       this.#at++
-      const value = first === '[' ? this.#array(depth) : this.#object(depth)
-      this.#path.length = depth
-      return value
+      return first === OPEN ? this.#array(depth, isPacked) : this.#object(depth, isPacked)
     }
+    const text = this.#text
     const start = this.#at
-    while (this.#at < this.#text.length && !/[\s,\]}]/.test(this.#text[this.#at]!)) this.#at++
-    const word = this.#text.slice(start, this.#at)
-    return first === 't' ? true : first === 'f' ? false : first === 'n' ? null : this.#number(word)
+    let [end, code] = [start, first]
+    while (code > SPACE && code !== COMMA && (code & ~0x20) !== CLOSE) code = text.charCodeAt(++end)
+    this.#at = end
+    if (first > NINE) return text[start] === 'n' ? null : text[start] === 't'
+    return this.#number(text.slice(start, end), depth, isPacked)
   }
 
-  #array(depth: number): unknown[] {
+  #array(depth: number, isPacked: boolean): unknown[] {
     const array: unknown[] = []
-    while (this.#next() !== ']') {
-      if (this.#text[this.#at] === ',') this.#at++
+    while (this.#hasMore()) {
       this.#path[depth] = array.length
-      array.push(this.read(depth + 1))
+      array.push(this.read(depth + 1, isPacked))
     }
-    this.#at++
     return array
   }
 
-  #object(depth: number): Record<string, unknown> {
-    const entries: [string, unknown][] = []
-    while (this.#next() !== '}') {
-      if (this.#text[this.#at] === ',') this.#at++
+  #object(depth: number, isPacked: boolean): object {
+    const { packedParts } = this.#options
+    const object: Record<string, unknown> = {}
+    let ordered: Map<string, unknown> | undefined
+    while (this.#hasMore()) {
       this.#next()
-      const name = this.#string()
+      const name = this.#string(true)
       this.#next()
       this.#at++
       this.#path[depth] = name
-      entries.push([name, this.read(depth + 1)])
+      const value = this.read(depth + 1, isPacked || (typeof packedParts === 'object' && packedParts.has(name)))
+      if (isPacked && isDigit(name.charCodeAt(0))) ordered ??= new Map(Object.entries(object))
+      if (ordered !== undefined) ordered.set(name, value)
+      else if (name !== '__proto__') object[name] = value
+      else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true })
     }
-    this.#at++
-    return Object.fromEntries(entries)
+    return ordered === undefined ? object : new OrderedObject(ordered)
   }
 
-  #string(): string {
+  /** Skips a comma, or the end of an array or an object. */
+  #hasMore(): boolean {
+    const code = this.#next()
+    const isEnd = (code & ~0x20) === CLOSE
+    if (isEnd || code === COMMA) this.#at++
+    return !isEnd
+  }
+
+  /** @param maySlice  whether the string is not kept. A slice is faster, but holds the whole text in memory */
+  #string(maySlice: boolean): string {
     const start = this.#at
-    let end = start
-    do end = this.#text.indexOf('"', end + 1)
-    while (this.#isEscaped(end))
+    const end = endOfString(this.#text, start)
     this.#at = end + 1
-    return JSON.parse(this.#text.slice(start, this.#at)) as string
+    const inner = this.#text.slice(start + 1, end)
+    return maySlice && !inner.includes('\\') ? inner : (JSON.parse(this.#text.slice(start, this.#at)) as string)
   }
 
-  #isEscaped(at: number): boolean {
-    let backslashes = 0
-    while (this.#text[at - 1 - backslashes] === '\\') backslashes++
-    return backslashes % 2 === 1
-  }
-
-  #number(digits: string): number | bigint {
+  #number(digits: string, depth: number, isPacked: boolean): number | bigint | WholeFloat {
     const number = Number(digits)
-    if (!Number.isFinite(number)) return this.#overflow(digits, 'is beyond the range of a double')
-    if (Number.isSafeInteger(number) || !/^-?\d+$/.test(digits)) return number
+    if (Number.isSafeInteger(number)) return isPacked && /[.e]/i.test(digits) ? new WholeFloat(number) : number
+    if (!Number.isFinite(number)) return this.#overflow(digits, 'is beyond the range of a double', depth)
+    if (!Number.isInteger(number) || !/^-?\d+$/.test(digits)) return number
     if (digits.length <= PLAIN_DIGITS_MAX + 1) {
       const integer = BigInt(digits)
       if (integer >= INT64_MIN && integer <= UINT64_MAX) return integer
       // The digits are what JavaScript writes for a double, so the sender probably had a double.
       if (String(number) === digits) return number
     }
-    return this.#overflow(digits, 'is an integer of more than 64 bits')
+    return this.#overflow(digits, 'is an integer of more than 64 bits', depth)
   }
 
-  #overflow(digits: string, what: string): bigint {
-    if (!this.#allowsOverflow || !/^-?\d+$/.test(digits)) this.#refuse(`${what}; send it as text`)
+  #overflow(digits: string, what: string, depth: number): bigint {
+    if (!this.#options.allowsOverflow || !/^-?\d+$/.test(digits)) this.#refuse(`${what}; send it as text`, depth)
     // Converting millions of digits would take seconds.
     return BigInt(digits.slice(0, 2 * PLAIN_DIGITS_MAX))
   }
 
-  /** Skips white space and returns the next character. */
-  #next(): string {
-    while (' \t\r\n'.includes(this.#text[this.#at]!)) this.#at++
-    return this.#text[this.#at]!
+  /** Skips white space and returns the code of the next character. */
+  #next(): number {
+    while (this.#text.charCodeAt(this.#at) <= SPACE) this.#at++
+    return this.#text.charCodeAt(this.#at)
   }
 
-  #refuse(what: string): never {
-    throw new GomqError('INVALID_ARGUMENT', `${pathText('', this.#path).replace(/^\./, '') || 'the value'} ${what}`)
+  #refuse(what: string, depth: number): never {
+    const path = pathText('', this.#path.slice(0, depth)).replace(/^\./, '')
+    throw new GomqError('INVALID_ARGUMENT', `${path || 'the value'} ${what}`)
   }
 }

@@ -59,7 +59,8 @@ class JsonWriter implements ValueVisitor {
     this.#length += text.length
   }
 
-  scalar(value: unknown): void {
+  scalar(value: unknown, isFloat?: boolean): void {
+    if (isFloat && Number.isSafeInteger(value)) return this.punctuation(`${Object.is(value, -0) ? '-0' : value}.0`)
     const isLong = this.#isExact && typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER
     if (this.#isExact && typeof value === 'bigint') return this.punctuation(String(value))
     if (isLong && Number.isFinite(value)) return this.punctuation(value.toExponential())

@@ -3,6 +3,8 @@ import { GomqError } from '../errors.js'
 import { VALUE_DEPTH_MAX, VALUE_ELEMENTS_MAX, VALUE_OBJECT_WEIGHT } from '../limits.js'
 import { keptBytes } from '../wire/kept-bytes.js'
 import { decodeUtf8 } from '../wire/utf8.js'
+import { isPackedAsInteger } from './json-forms.js'
+import { valueBytes } from './value-bytes.js'
 
 /** Cache for the names of object fields. Other texts are too varied to be cached. */
 const names = new TextCache()
@@ -16,7 +18,7 @@ const DATE_MS_MAX = 8.64e15
 /**
  * Decodes a value from msgpack and checks it at the same time. Maps become plain objects, in which `__proto__` is a
  * field like any other. Timestamps become dates, and integers beyond 2^53 become a bigint.
- * Binary parts are views of `bytes`, or copies if a view would keep a much larger buffer in memory.
+ * Binary parts are {@link valueBytes}: views of `bytes`, or copies if a view would keep a much larger buffer in memory.
  *
  * @throws GomqError BAD_RECORD  the bytes are not a valid msgpack value, or exceed the limits of `packValue`
  */
@@ -32,8 +34,11 @@ export interface ValueVisitor {
   readonly isFull: boolean
   /** A bracket, a comma or a colon. */
   punctuation(text: string): void
-  /** The name of a field, or a value that is no array or object. */
-  scalar(value: unknown): void
+  /**
+   * The name of a field, or a value that is no array or object.
+   * @param isFloat  whether a number is known to have been sent as a float, even if it is whole
+   */
+  scalar(value: unknown, isFloat?: boolean): void
 }
 
 /**
@@ -163,7 +168,8 @@ class ValueReader {
           visitor.punctuation(isInMap ? '{' : '[')
           continue
         }
-        visitor.scalar(this.read(outer.length))
+        const value = this.read(outer.length)
+        visitor.scalar(value, tag === 0xca || (tag === 0xcb && isPackedAsInteger(value as number)))
       }
       if (left > 0) visitor.punctuation(',')
     }
@@ -221,7 +227,7 @@ class ValueReader {
 
   #binary(length: number): Uint8Array {
     const start = this.#skip(length)
-    return keptBytes(this.#bytes.subarray(start, this.#at))
+    return keptBytes(valueBytes(this.#bytes, start, length))
   }
 
   #extension(length: number): Date {

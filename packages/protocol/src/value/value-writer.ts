@@ -2,7 +2,8 @@ import { GomqError } from '../errors.js'
 import { MESSAGE_BYTES_LIMIT, VALUE_DEPTH_MAX, VALUE_ELEMENTS_MAX, VALUE_OBJECT_WEIGHT } from '../limits.js'
 import { encodeUtf8, writeUtf8 } from '../wire/utf8.js'
 import { FieldNames, NAME_SLOT_BYTES } from './field-names.js'
-import { hasHiddenData } from './hidden-data.js'
+import { hasHiddenData, hasMethods } from './hidden-data.js'
+import { OrderedObject, WholeFloat } from './json-forms.js'
 import { pathText } from './value-path.js'
 
 /** Size limit of a value, and its name in error messages. */
@@ -15,6 +16,8 @@ export interface PackOptions {
   readonly mendsText?: boolean
   /** For a copy that is only compared: a promise, or an instance with private fields, becomes its public fields. */
   readonly allowsLoss?: boolean
+  /** Whether a part that would arrive as something else is refused, such as a `Set`, which becomes an array. */
+  readonly refusesChange?: boolean
 }
 
 /**
@@ -30,6 +33,8 @@ const HEAD_BYTES_MAX = 16
 const IN_PLACE_LENGTH_MAX = 4096
 
 const UNAWAITED = 'is a Promise; await it first'
+
+const PLAIN_DATA = 'store plain data, and build the object again when you read it'
 
 const hasOwn = Object.prototype.hasOwnProperty
 
@@ -149,6 +154,7 @@ class ValueWriter {
     for (let i = 0; i < length; i++) {
       this.#path[depth] = i
       const each = array[i]
+      if (isLeftOut(each)) this.#refuseChange(typeof each, 'use null for no value')
       this.#write(isLeftOut(each) ? null : each)
     }
     this.#depth--
@@ -173,6 +179,7 @@ class ValueWriter {
       }
       if (isLeftOut(each)) {
         if (name === 'then' && typeof each === 'function') this.#refuseLoss(UNAWAITED, depth - 1)
+        if (each !== undefined) this.#refuseChange(typeof each, 'leave it out')
         continue
       }
       this.#writeName(name)
@@ -202,6 +209,9 @@ class ValueWriter {
 
   /** Writes any object that is neither an array nor a plain object. */
   #writeInstance(value: object): void {
+    if (value instanceof WholeFloat) return this.#writeFloat(value.value)
+    if (value instanceof OrderedObject) return this.#writeOrdered(value.fields)
+    if (this.#options.refusesChange) this.#checkUnchanged(value)
     const bytes = bytesOf(value)
     if (bytes !== undefined) return this.#writeBytes(bytes)
     const kind = kindOf(value)
@@ -219,16 +229,37 @@ class ValueWriter {
     if (kind === 'Number' || kind === 'String' || kind === 'Boolean' || kind === 'BigInt')
       return this.#write(value.valueOf())
     if (typeof (value as { readonly then?: unknown }).then === 'function') this.#refuseLoss(UNAWAITED)
-    const name = () => String((value.constructor as { readonly name?: unknown } | undefined)?.name || kind)
     if (this.#depth === 0 && Object.keys(value).length === 0)
-      this.#refuse(`is a ${name()} without fields of its own; publish text or plain data in its place`)
+      this.#refuse(`is a ${classNameOf(value)} without fields of its own; publish text or plain data in its place`)
     if (hasHiddenData(value))
-      this.#refuseLoss(`is a ${name()}, whose data is not in public fields; send plain data, or give it a toJSON`)
+      this.#refuseLoss(
+        `is a ${classNameOf(value)}, whose data is not in public fields; send plain data, or give it a toJSON`,
+      )
     this.#writeFields(value)
+  }
+
+  #checkUnchanged(instance: object): void {
+    const kind = kindOf(instance)
+    if (kind === 'Uint8Array' || kind === 'Date' || (kind === 'Object' && !hasMethods(instance))) return
+    const name = classNameOf(instance)
+    const isCollection = kind === 'Set' || kind === 'Map'
+    this.#refuseChange(name, isCollection ? `store [...it], and read it with new ${kind}(stored)` : PLAIN_DATA)
+  }
+
+  #writeOrdered(fields: ReadonlyMap<string, unknown>): void {
+    this.#enter(VALUE_OBJECT_WEIGHT + 2 * fields.size)
+    this.#writeHead(fields.size, 0x80, 0xde)
+    for (const [name, each] of fields) {
+      this.#path[this.#depth] = name
+      this.#writeName(name)
+      this.#write(each)
+    }
+    this.#depth--
   }
 
   /** Like JSON.stringify, writes the result of `toJSON` in place of the object. */
   #writeJsonOf(value: object, toJSON: (key: string) => unknown): void {
+    this.#refuseChange('object with toJSON', PLAIN_DATA)
     const json = toJSON.call(value, this.#depth === 0 ? '' : String(this.#path[this.#depth]))
     if (json === value) this.#refuse('has a toJSON that returns the object itself')
     // Counts as a level of nesting, so that an endless chain of `toJSON` calls is refused.
@@ -281,17 +312,30 @@ class ValueWriter {
         this.#view.setInt32(this.#at + 1, value)
         this.#at += 5
       }
-    } else {
-      bytes[this.#at] = 0xcb
-      this.#view.setFloat64(this.#at + 1, value)
-      this.#at += 9
-    }
+    } else this.#writeDouble(value)
+  }
+
+  #writeDouble(value: number): void {
+    this.#bytes[this.#at] = 0xcb
+    this.#view.setFloat64(this.#at + 1, value)
+    this.#at += 9
+  }
+
+  /** Prefers single precision, because a reader cannot tell a large whole double from an integer. */
+  #writeFloat(value: number): void {
+    if (Math.fround(value) !== value) return this.#writeDouble(value)
+    this.#bytes[this.#at] = 0xca
+    this.#view.setFloat32(this.#at + 1, value)
+    this.#at += 5
   }
 
   /** Writes a bigint that is a safe integer as a number, because readers convert it to a number anyway. */
   #writeBigint(value: bigint): void {
     const number = Number(value)
-    if (Number.isSafeInteger(number)) return this.#writeNumber(number)
+    if (Number.isSafeInteger(number)) {
+      this.#refuseChange('small bigint', 'store String(it), and read it with BigInt(stored)')
+      return this.#writeNumber(number)
+    }
     if (value < INT64_MIN || value > UINT64_MAX) this.#refuse('is a bigint of more than 64 bits; publish it as text')
     this.#bytes[this.#at] = value < 0n ? 0xd3 : 0xcf
     this.#view.setBigUint64(this.#at + 1, BigInt.asUintN(64, value))
@@ -302,7 +346,7 @@ class ValueWriter {
   #writeDate(date: Date): void {
     const timeMs = Date.prototype.getTime.call(date)
     if (Number.isNaN(timeMs)) {
-      if (this.#depth === 0) this.#refuse('is an invalid Date')
+      if (this.#depth === 0 || this.#options.refusesChange) this.#refuse('is an invalid Date')
       return this.#write(null)
     }
     const seconds = Math.floor(timeMs / 1000)
@@ -478,6 +522,10 @@ class ValueWriter {
     if (!this.#options.allowsLoss) this.#refuse(what, depth)
   }
 
+  #refuseChange(type: string, advice: string): void {
+    if (this.#options.refusesChange) this.#refuse(`would not come back as it is (${type}); ${advice}`)
+  }
+
   #refuseSize(): never {
     throw new GomqError('MESSAGE_TOO_LARGE', `the ${this.#name} has more than ${this.#bytesMax} bytes`)
   }
@@ -505,6 +553,10 @@ function isLeftOut(value: unknown): boolean {
  */
 function kindOf(value: object): string {
   return Object.prototype.toString.call(value).slice(8, -1)
+}
+
+function classNameOf(instance: object): string {
+  return String((instance.constructor as { readonly name?: unknown } | undefined)?.name || kindOf(instance))
 }
 
 function textHeadBytes(length: number): number {

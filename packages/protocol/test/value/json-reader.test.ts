@@ -1,4 +1,4 @@
-import { jsonOf, packValue, parseJson, unpackValue } from '@gomq/protocol'
+import { jsonOf, packedText, packValue, parseJson, unpackValue } from '@gomq/protocol'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 
@@ -53,6 +53,44 @@ test('values without a type in JSON become text without loss', () => {
     ids: ['1152921504606846976', 1],
     odd: ['NaN', '-Infinity', null, true],
   })
+})
+
+/** JSON as Python writes it, with names that look like numbers and with whole floats. */
+const { json } = fc.letrec<{ json: string }>((tie) => {
+  const name = fc.constantFrom('"42"', '"7"', '"0"', '"a"', '"1.0"', '"\\""', '"__proto__"', '"toJSON"', '""')
+  const fields = fc.uniqueArray(fc.tuple(name, tie('json')), { selector: ([each]) => each })
+  return {
+    json: fc.oneof(
+      { maxDepth: 3 },
+      fc.constantFrom('null', 'true', 'false', '"1.0"', '"\\\\"', '0.5', '-0.0', '10000000000.0', '1800000000001'),
+      fc.integer().chain((whole) => fc.constantFrom(`${whole}`, `${whole}.0`)),
+      fc.array(tie('json')).map((items) => `[${items.join()}]`),
+      fields.map((all) => `{${all.map((field) => field.join(':')).join()}}`),
+    ),
+  }
+})
+
+test('JSON that is packed comes back with its order and its numbers', () => {
+  fc.assert(
+    fc.property(json, fc.constantFrom(':', ' : '), (text, colon) => {
+      const value = parseJson(text.replaceAll(':', colon), JSON.parse, { packedParts: 'all' })
+      expect(packedText(packValue(value))).toBe(text)
+      expect(unpackValue(packValue(value))).toEqual(JSON.parse(text))
+      expect(JSON.stringify(value)).toBe(JSON.stringify(JSON.parse(text)))
+    }),
+    { numRuns: 1000 },
+  )
+})
+
+test('only the named fields keep their form, so the others are plain numbers and objects', () => {
+  const text = '{"delayMs":5.0,"headers":{"2":"b","1":"a"},"jobs":[{"body":1e3}]}'
+  const { jobs, ...others } = parseJson(text, JSON.parse, { packedParts: new Set(['body']) }) as { jobs: unknown }
+  expect(others).toStrictEqual({ delayMs: 5, headers: { 1: 'a', 2: 'b' } })
+  expect(packedText(packValue(jobs))).toBe('[{"body":1000.0}]')
+})
+
+test('the whole numbers of JavaScript stay integers, although the large ones are stored as doubles', () => {
+  expect(packedText(packValue([1, -0, 2 ** 32, -(2 ** 31) - 1]), true)).toBe('[1,0,4294967296,-2147483649]')
 })
 
 /** Converts large integers to text, so that a bigint equals the double that JavaScript prints with the same digits. */

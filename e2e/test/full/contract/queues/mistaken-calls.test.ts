@@ -72,11 +72,23 @@ test('a call refuses an option that it cannot obey, and changes nothing', async 
   expect((await (await mq.subscribe('t', { from: 'earliest', untilEnd: true })).next()).done).toBe(true)
 })
 
+test.for([undefined, null])('a read takes a filter that is %s as left out', async (none) => {
+  const { mq } = await queueWorld({ http: true })
+  const queue = mq.queue('q', { tenants: true })
+  await queue.addAll(['acme', 'globex'].map((tenant) => ({ value: 1, tenant, kind: 'k' })))
+  const filter = { tenant: 'acme', kind: none, states: none, since: none, until: none }
+  for (const on of [queue, mq.queues(), admin(mq).jobs])
+    expect(await call(on, 'counts', filter)).toMatchObject({ queued: 1 })
+  expect(await call(queue, 'page', filter)).toMatchObject({ total: 1, jobs: [{ tenant: 'acme' }] })
+  const listed = admin(mq).jobs.list({ ...filter, queue: none, error: none } as never)
+  expect(await Array.fromAsync(listed)).toMatchObject([{ tenant: 'acme' }])
+})
+
 test('a filter without a value is refused by the client, the admin client and HTTP', async () => {
   const { mq, broker } = await queueWorld({ http: true })
   const [queue, { jobs, groups }, states] = [mq.queue('q', { tenants: true }), admin(mq), ['queued']]
   await queue.add(1, { tenant: 'acme' })
-  for (const empty of [{ tenant: undefined }, { tenant: null }, { tenant: '' }, { kind: undefined }, { states: [] }]) {
+  for (const empty of [{ tenant: undefined }, { tenant: null }, { tenant: '' }, { states: [] }]) {
     const [filter, name] = [{ states, ...empty }, Object.keys(empty)[0]!]
     for (const method of ['remove', 'retry', 'counts', 'page'])
       for (const on of [queue, mq.queues()]) await expect(call(on, method, filter)).rejects.toThrow(name)
@@ -84,7 +96,12 @@ test('a filter without a value is refused by the client, the admin client and HT
       await expect(call(jobs, method, { queue: 'q', ...filter })).rejects.toThrow(name)
   }
   await expect(call(queue, 'remove', { states, tenantId: undefined })).rejects.toThrow('tenantId')
-  await expect(jobs.counts({ queue: undefined })).rejects.toThrow('the filter queue is undefined')
+  for (const name of ['kind', 'since', 'until']) {
+    const filter = { states, [name]: undefined }
+    for (const method of ['remove', 'retry']) await expect(call(queue, method, filter)).rejects.toThrow(name)
+    await expect(call(jobs, 'removeAll', { queue: 'q', ...filter })).rejects.toThrow(name)
+  }
+  await expect(jobs.list({ key: undefined }).next()).rejects.toThrow('the filter key is undefined')
   await expect(groups.discard('$queues/q', { offsets: undefined })).rejects.toThrow('the filter offsets is undefined')
   await expect(call(mq.group('$queues/q'), 'tenants', { tenant: undefined })).rejects.toThrow('the filter tenant')
   expect(() => mq.queues(undefined)).toThrow('the names is undefined')

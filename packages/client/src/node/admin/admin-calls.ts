@@ -148,7 +148,10 @@ function inputOf<Name extends OperationName>(
   const known = Object.keys(operation.input).filter((field) => !(field in given || isPaging(field)))
   refuseOthers(Object.keys(fields), [...known, 'signal'])
   // The other operations store what they get, and there `undefined` means the default.
-  if (operation.method === 'GET' || operation.method === 'DELETE' || 'dryRun' in operation.input)
-    refuseEmptyFilters(fields, FILTERS)
-  return { ...fields, ...given } as InputOf<Name>
+  const isRead = operation.method === 'GET'
+  if (isRead || operation.method === 'DELETE' || 'dryRun' in operation.input)
+    refuseEmptyFilters(isRead ? 'read' : 'change', fields, FILTERS)
+  // In a query, null would become text.
+  const sent = Object.entries(fields).filter(([field, value]) => !(isRead && value === null && FILTERS.includes(field)))
+  return { ...Object.fromEntries(sent), ...given } as InputOf<Name>
 }

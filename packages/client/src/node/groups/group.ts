@@ -286,7 +286,7 @@ export class Group {
    */
   async tenants(options: TenantListOptions = {}): Promise<TenantInfo[]> {
     const { tenant, limit } = checkOptions(options, TENANT_LIST_RULES)
-    refuseEmptyFilters(options, ['tenant'])
+    refuseEmptyFilters('read', options, ['tenant'])
     const wanted = { tenant: tenant == null ? null : shortTenant(tenant), countMax: limit ?? LIST_DEFAULT }
     const answer = await this.#ask({ type: PacketType.TENANTREQ, group: this.name, ...wanted, change: null })
     return (answer as TenantrespPacket).tenants

@@ -34,24 +34,27 @@ import type { JobWaitOptions } from './job-wait-options.js'
 export type JobCounts = Readonly<Record<JobState, number>>
 
 /**
- * Selects jobs for lists, counts, `retry` and `remove`. A job must meet all conditions. Leave out a field that you do
- * not need: `undefined`, `null` and an empty value are refused.
+ * Selects jobs for lists and counts. A job must meet all conditions. A field that is `undefined` counts as left out,
+ * except `tenant`: a variable that is not set must not show the jobs of all tenants.
  */
 export interface JobFilter {
-  /** Only jobs in one of these states; all by default. */
-  readonly states?: readonly JobState[]
+  /** Only jobs in one of these states; all by default. An empty list is refused. */
+  readonly states?: readonly JobState[] | undefined
   /** Only jobs that were added with this `kind`. */
-  readonly kind?: string
+  readonly kind?: string | undefined
   /** Only jobs that were added with this `tenant`. */
   readonly tenant?: string
   /** Only jobs that finished at or after this time. An open job counts from when it was added or last queued. */
-  readonly since?: Date | number
+  readonly since?: Date | number | undefined
   /** The same, before this time. A number is ms since 1970. */
-  readonly until?: Date | number
+  readonly until?: Date | number | undefined
 }
 
-/** Which jobs `remove` removes. */
-export interface JobRemoveOptions extends JobFilter {
+/** Which jobs `retry` retries. A change refuses each field that is `undefined`, so leave out what you do not need. */
+export type JobChangeFilter = { readonly [Name in keyof JobFilter]: NonNullable<JobFilter[Name]> }
+
+/** Which jobs `remove` removes. As for `retry`, no field may be `undefined`. */
+export interface JobRemoveOptions extends JobChangeFilter {
   /** Jobs in one of these states. `inWork` is not allowed. */
   readonly states: readonly JobState[]
 }
@@ -105,7 +108,7 @@ const FOREIGN_STATES: ReadonlyMap<unknown, JobState> = new Map<unknown, JobState
 /** Asks for the number of jobs in each state. */
 export async function countJobs(port: Pick<JobPort, 'ask'>, scope: Scope, filter: JobFilter = {}): Promise<JobCounts> {
   const selection = selectionOf(scope, checkNames('counts', filter, FILTER_NAMES))
-  const isPlain = typeof scope === 'string' && Object.values(filter).every((value) => value === undefined)
+  const isPlain = typeof scope === 'string' && Object.values(filter).every((value) => value == null)
   // Without a selection, the broker need not look at the jobs.
   const { counts } = await askAboutQueue(port, groupIn(scope), {
     action: 'counts',
@@ -209,7 +212,7 @@ export async function changeJobs(
 ): Promise<number> {
   const selection = selectionOf(null, checkNames(action, filter === undefined ? {} : filter, FILTER_NAMES))
   // A mistaken name without a value has passed the check of the names.
-  if (filter !== undefined) refuseEmptyFilters(filter, Object.keys(filter))
+  if (filter !== undefined) refuseEmptyFilters('change', filter, [...FILTER_NAMES, ...Object.keys(filter)])
   let count = 0
   const explain = (cause: unknown) => {
     if (count === 0 || GomqError.from(cause).code !== 'TIMEOUT') throw cause
@@ -235,7 +238,7 @@ function groupIn(scope: Scope): string {
 }
 
 function timeOf(name: string, time: Date | number | undefined): number | null {
-  if (time === undefined) return null
+  if (time == null) return null
   const timeMs = time instanceof Date || typeof time === 'number' ? Math.ceil(Number(time)) : Number.NaN
   return Number.isSafeInteger(timeMs)
     ? checkTimeUnit(name, Math.max(0, timeMs))
@@ -243,13 +246,13 @@ function timeOf(name: string, time: Date | number | undefined): number | null {
 }
 
 function selectionOf(scope: Scope, filter: JobFilter): JobSelection {
-  refuseEmptyFilters(filter, FILTER_NAMES)
+  refuseEmptyFilters('read', filter, FILTER_NAMES)
   const { states, kind, tenant, since, until } = filter
   // Refuses what no job can have.
   jobTopicOf('', { kind, tenant })
   const named = new Set(listOf('states', states ?? [], "an array such as ['dead']").map(checkState))
   // Another iterable than an array may be empty too.
-  if (states !== undefined) refuseEmptyFilters({ states: [...named] }, ['states'])
+  if (states != null) refuseEmptyFilters('read', { states: [...named] }, ['states'])
   return {
     states: [...named],
     kind: kind ?? null,

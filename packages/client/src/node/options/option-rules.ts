@@ -115,14 +115,20 @@ export function refuseNames(call: string, options: object, names: readonly strin
   if (name !== undefined) throw new GomqError('INVALID_ARGUMENT', `${call} has no option ${shown(name)}; ${advice}`)
 }
 
+/** The filters that say whose data it is. */
+const OWNER_FILTERS: readonly string[] = ['tenant', 'key']
+
 /**
- * Refuses the filters that are present and have no value. A variable that is not set must not select everything.
+ * Refuses the filters that are present and have no value. A variable that is not set must not change everything, or
+ * show the data of others. A read takes its other filters as optional.
+ *
  * @throws GomqError INVALID_ARGUMENT
  */
-export function refuseEmptyFilters(filter: object, names: readonly string[]): void {
+export function refuseEmptyFilters(use: 'read' | 'change', filter: object, names: readonly string[]): void {
   for (const name of names) {
     const value: unknown = Reflect.get(filter, name)
-    if (name in filter && (value == null || (name === 'states' && Array.isArray(value) && value.length === 0)))
+    const isMissing = value == null && name in filter && (use === 'change' || OWNER_FILTERS.includes(name))
+    if (isMissing || (name === 'states' && Array.isArray(value) && value.length === 0))
       throw new GomqError(
         'INVALID_ARGUMENT',
         `the filter ${name} is ${value == null ? value : 'empty'}; give it a value, or leave the field out to select regardless of ${name}`,

@@ -1,5 +1,12 @@
 import type { JobDetails } from '../jobs/job-details.js'
-import type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } from '../jobs/job-lists.js'
+import type {
+  JobChangeFilter,
+  JobCounts,
+  JobFilter,
+  JobListOptions,
+  JobPage,
+  JobRemoveOptions,
+} from '../jobs/job-lists.js'
 import type { Schedule } from '../publishing/schedules.js'
 import type { HandlerFile } from '../threads/handler-file.js'
 import type { SchemaInput, SchemaOutput } from '../typed/standard-schema.js'
@@ -82,5 +89,5 @@ export interface KindQueue<K extends JobKinds>
   /** See `Queue.events`. */
   events<Progress = unknown>(options?: QueueEventsOptions): Promise<QueueEvents<Progress, Names<K>>>
   /** See `Queue.retry`. */
-  retry(filter?: OfKind<JobFilter, Names<K>>): Promise<number>
+  retry(filter?: OfKind<JobChangeFilter, Names<K>>): Promise<number>
 }

@@ -2,7 +2,14 @@ import { groupOfQueue, NAMED_QUEUES_MAX } from '@gomq/protocol'
 import type { JobPort } from '../jobs/job.js'
 import { Job } from '../jobs/job.js'
 import type { JobDetails } from '../jobs/job-details.js'
-import type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } from '../jobs/job-lists.js'
+import type {
+  JobChangeFilter,
+  JobCounts,
+  JobFilter,
+  JobListOptions,
+  JobPage,
+  JobRemoveOptions,
+} from '../jobs/job-lists.js'
 import { changeJobs, countJobs, listJobs, pageOfJobs } from '../jobs/job-lists.js'
 import { listOf, refuse } from '../options/option-rules.js'
 
@@ -42,7 +49,7 @@ export class QueueSet {
   }
 
   /** See `queue.retry`. */
-  retry(filter: JobFilter = {}): Promise<number> {
+  retry(filter: JobChangeFilter = {}): Promise<number> {
     return changeJobs(this.#port, this.#groups, 'retry', filter)
   }
 

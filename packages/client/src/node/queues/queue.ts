@@ -12,7 +12,14 @@ import {
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
 import type { FoundJob, Job } from '../jobs/job.js'
 import { askAboutQueue, type JobDetails } from '../jobs/job-details.js'
-import type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } from '../jobs/job-lists.js'
+import type {
+  JobChangeFilter,
+  JobCounts,
+  JobFilter,
+  JobListOptions,
+  JobPage,
+  JobRemoveOptions,
+} from '../jobs/job-lists.js'
 import { changeJobs, pageOfJobs, whenEmpty } from '../jobs/job-lists.js'
 import type { JobWaitOptions } from '../jobs/job-wait-options.js'
 import * as internal from '../member-keys.js'
@@ -287,7 +294,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   }
 
   /** Retries the matching dead jobs, as `job.retry` does, and resolves with their number. */
-  retry(filter: JobFilter = {}): Promise<number> {
+  retry(filter: JobChangeFilter = {}): Promise<number> {
     return changeJobs(this.#port, this[internal.target].group, 'retry', filter)
   }
 

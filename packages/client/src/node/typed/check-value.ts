@@ -53,7 +53,7 @@ function warningOf(name: string, misfit: Misfit): string {
   const why = 'issues' in misfit ? issuesText(misfit.issues.slice(0, 3)) : String(misfit.thrown)
   return (
     `a payload for ${JSON.stringify(name)} is sent, but a consumer with the same schema will refuse it (${why}); ` +
-    'a small bigint arrives as a number, a Buffer as a Uint8Array, a URL as text, a Set as an array and a Map as an object; ' +
+    'a small bigint arrives as a number, a URL as text, a Set as an array and a Map as an object; ' +
     'let the schema accept that form, as z.coerce.bigint() does'
   )
 }

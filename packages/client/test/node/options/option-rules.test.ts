@@ -114,5 +114,7 @@ test('a filter without a value is refused, also if it is a getter of a class', (
       return undefined
     }
   }
-  expect(() => refuseEmptyFilters(new Filter(), ['kind', 'tenant'])).toThrow(refusal('the filter tenant is undefined'))
+  expect(() => refuseEmptyFilters('read', new Filter(), ['kind', 'tenant'])).toThrow(
+    refusal('the filter tenant is undefined'),
+  )
 })

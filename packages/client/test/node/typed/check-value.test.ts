@@ -6,7 +6,6 @@ afterEach(() => void vi.restoreAllMocks())
 
 const SAMPLES: [string, z.ZodType, unknown][] = [
   ['bigint', z.bigint(), 7n],
-  ['Buffer', z.instanceof(Buffer), Buffer.from('%PDF')],
   ['URL', z.instanceof(URL), new URL('https://example.com')],
   ['Set', z.set(z.number()), new Set([1])],
   ['Map', z.map(z.string(), z.number()), new Map([['a', 1]])],
@@ -20,6 +19,13 @@ test.for(SAMPLES)('a %s fits as it is given, with one warning', async ([name, fi
   await checkValue(name, schema, { field: value })
   await checkValue(name, schema, { field: value })
   expect(warn.mock.calls).toEqual([[expect.stringContaining(`"${name}" is sent`), 'GomqWarning']])
+})
+
+test('a Buffer fits as it arrives, alone and in an object', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  await checkValue('files', z.instanceof(Buffer), Uint8Array.of(1))
+  await checkValue('files', z.object({ pdf: z.instanceof(Buffer) }), { pdf: Buffer.of(1) })
+  expect(warn).not.toHaveBeenCalled()
 })
 
 test.for([z.bigint(), z.number()])('a refusal names only the field that fits in neither form', (id) => {

@@ -9,6 +9,9 @@ import { ResultFilter } from './result-filter.js'
 
 const NO_BYTES = new Uint8Array(0)
 
+/** The fields of requests that hold a program's own values, which the broker only stores. */
+const VALUE_FIELDS: ReadonlySet<string> = new Set(['body', 'result', 'checkpoint', 'progress', 'chunks'])
+
 /** What the body of a request may take. */
 interface BodyLimits {
   readonly bytesMax: number
@@ -45,7 +48,7 @@ export function takeJsonBodies(server: FastifyInstance, limits: BodyLimits): voi
       const allowsOverflow = isSettle(request)
       let body: unknown
       try {
-        body = parseJson(text, () => parse(request, text), allowsOverflow)
+        body = parseJson(text, () => parse(request, text), { allowsOverflow, packedParts: VALUE_FIELDS })
       } catch (refusal) {
         return done(refusal as Error)
       }

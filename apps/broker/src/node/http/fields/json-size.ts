@@ -1,7 +1,4 @@
-import { GomqError, VALUE_DEPTH_MAX, VALUE_OBJECT_WEIGHT } from '@gomq/protocol'
-
-/** Levels that a request puts around a value, as in `{"jobs": [{"body": ...}]}`. */
-const REQUEST_LEVELS = 8
+import { endOfString, GomqError, JSON_DEPTH_MAX, VALUE_DEPTH_MAX, VALUE_OBJECT_WEIGHT } from '@gomq/protocol'
 
 /** Names of one object that count as one element. Further ones weigh more, because checks copy objects by entry. */
 const LIGHT_NAMES_MAX = 1000
@@ -14,8 +11,6 @@ const COLON = 0x3a
 /** `[` and `]`. With the bit 0x20 they are `{` and `}`. */
 export const OPEN = 0x5b
 const CLOSE = 0x5d
-
-const DEPTH_MAX = VALUE_DEPTH_MAX + REQUEST_LEVELS
 
 /**
  * Counts what `JSON.parse` would build, which has no limits of its own: one for each item, name and value, and
@@ -31,7 +26,7 @@ export function countElements(json: string, elementsMax: number): number {
     const code = json.charCodeAt(at)
     if (code === QUOTE) at = endOfString(json, at)
     else count.add(code)
-    if (count.depth > DEPTH_MAX)
+    if (count.depth > JSON_DEPTH_MAX)
       throw new GomqError('INVALID_ARGUMENT', `the body has a value that is nested deeper than ${VALUE_DEPTH_MAX}`)
   }
   const { elements } = count
@@ -54,21 +49,11 @@ export class ElementCount {
     if (code === COMMA) this.elements++
     else if (code === COLON)
       this.elements +=
-        ++this.#namesByDepth[Math.min(this.depth, DEPTH_MAX)]! > LIGHT_NAMES_MAX ? VALUE_OBJECT_WEIGHT : 1
+        ++this.#namesByDepth[Math.min(this.depth, JSON_DEPTH_MAX)]! > LIGHT_NAMES_MAX ? VALUE_OBJECT_WEIGHT : 1
     else if ((code & ~0x20) === CLOSE) this.depth = Math.max(0, this.depth - 1)
     else if ((code & ~0x20) === OPEN) {
       this.elements += VALUE_OBJECT_WEIGHT
-      this.#namesByDepth[Math.min(++this.depth, DEPTH_MAX)] = 0
+      this.#namesByDepth[Math.min(++this.depth, JSON_DEPTH_MAX)] = 0
     }
   }
-}
-
-/** The index of the quote that ends the string at `start`, or the length of the text. */
-function endOfString(json: string, start: number): number {
-  for (let at = json.indexOf('"', start + 1); at >= 0; at = json.indexOf('"', at + 1)) {
-    let before = at - 1
-    while (json.charCodeAt(before) === BACKSLASH) before--
-    if ((at - before) % 2 === 1) return at
-  }
-  return json.length
 }

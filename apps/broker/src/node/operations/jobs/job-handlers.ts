@@ -16,7 +16,7 @@ import { storedChange } from '../stored-change.js'
 import { withWaits } from '../waits/wait-json.js'
 import { failureJson, readFailures } from './failure-json.js'
 import { addressOf } from './job-address.js'
-import { jobJson, wholeJobJson, withShortValues } from './job-json.js'
+import { childJson, jobJson, wholeJobJson, withShortValues } from './job-json.js'
 
 /** Most parents that the answer about a job names. */
 const PARENTS_MAX = 10
@@ -76,7 +76,7 @@ export function jobHandlers(broker: Broker): Pick<Handlers, 'getJob' | 'cancelJo
       hold(children.reduce((bytes, child) => bytes + (child?.result?.byteLength ?? 0), 0))
       const end = from + children.length
       return {
-        children: children.map((child) => (child?.id ? jobJson(child) : null)),
+        children: children.map((child) => (child?.id ? childJson(child) : null)),
         next: end < parent!.children ? end : null,
       }
     },

@@ -16,6 +16,11 @@ export function jobJson({ atMs, version: _, progress, result, ...rest }: ListedJ
   }
 }
 
+/** A child, with the queue and the kind that tell its parent the type of its result. */
+export function childJson(job: ListedJob): JobInfo {
+  return { ...jobJson(job), queue: queueOf(job.group) ?? null, kind: jobTraitsOf(job.topic).kind ?? null }
+}
+
 /** A job with its optional fields, but without its failed attempts. */
 export function wholeJobJson(details: JobDetails, nowMs: number): JobInfo {
   const { job, name, startedMs, worker, message, cancelledBy, mayChange } = details
