@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import collections
 import contextlib
 import dataclasses
@@ -12,7 +13,7 @@ import sys
 import types
 import typing
 from collections import abc
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -22,9 +23,9 @@ from uuid import UUID
 
 from ._errors import InvalidValueError
 from ._hints import field_hints, meant_by, name_of, required_keys
-from ._values import encode, snapshot
+from ._values import Misfit, snapshot
 
-_PLAIN = (types.NoneType, bool, int, float, str)
+PLAIN = (types.NoneType, bool, int, float, str)
 _LISTS: dict[object, Callable[[list[Any]], object]] = {
     **dict.fromkeys([list, abc.Sequence, abc.MutableSequence, abc.Collection, abc.Iterable], list),
     **dict.fromkeys([set, abc.Set, abc.MutableSet], set),
@@ -43,49 +44,10 @@ def restored(value: object, hint: object, what: str) -> Any:
     """The JSON value as an instance of `hint`. Raises InvalidValueError, which names `what` and the part at fault."""
     try:
         return _Reader().read(value, hint)
-    except _Misfit as misfit:
-        path = ''.join(reversed(misfit.steps))
-        raise InvalidValueError(f'{what}{path} {misfit.reason}', 'INVALID_ARGUMENT') from misfit.__cause__
+    except Misfit as misfit:
+        raise misfit.error_in(what) from misfit.__cause__
     except RecursionError:
         raise InvalidValueError(f'{what} is nested too deeply', 'INVALID_ARGUMENT') from None
-
-
-def checked_snapshot(value: object, hint: object, what: str) -> Any:
-    """Like `snapshot`, but refuses a value that `restored` could not bring back.
-
-    The unset fields of a model stay unset, if its annotation brings back the same value without them. Otherwise
-    `model_dump(exclude_unset=True)` in a task would overwrite a row with defaults.
-    """
-
-    def arriving(plain: object) -> object:
-        result = restored(plain, hint, what)
-        _check_classes(value, result, what, lambda sent, kind: _class_of(sent) is kind)
-        return result
-
-    plain = snapshot(value, what)
-    if 'pydantic' in sys.modules and (sparse := json.loads(encode(value, what, is_sparse=True))) != plain:
-        with contextlib.suppress(InvalidValueError):
-            if snapshot(arriving(sparse), what) == plain:
-                return sparse
-    arriving(plain)
-    return plain
-
-
-def check_not_mistaken(value: object, hint: object, what: str) -> None:
-    """Raises InvalidValueError only if `restored` would silently make an object of an unrelated class."""
-    try:
-        arriving = restored(snapshot(value, what), hint, what)
-    except InvalidValueError:
-        return
-    _check_classes(value, arriving, what, isinstance)
-
-
-class _Misfit(Exception):
-    """`steps` lead from the part at fault up to the whole value."""
-
-    def __init__(self, reason: str) -> None:
-        self.reason = reason
-        self.steps: list[str] = []
 
 
 class _Reader:
@@ -96,7 +58,7 @@ class _Reader:
         self._unions: dict[object, tuple[object, ...]] = {}
 
     def read(self, value: Any, hint: Any) -> Any:
-        if hint is Any or hint is object or (type(value) is hint and hint in _PLAIN):
+        if hint is Any or hint is object or (type(value) is hint and hint in PLAIN):
             return value
         kind, args = get_origin(hint) or hint, get_args(hint)
         if kind is typing.Union or kind is types.UnionType:
@@ -137,11 +99,10 @@ class _Reader:
         return _scalar(value, kind)
 
     def _part(self, value: object, hint: object, step: str | list[object]) -> Any:
-        """`step` is the name of a field, or a list of one index or key."""
         try:
             return self.read(value, hint)
-        except _Misfit as misfit:
-            misfit.steps.append(f'.{step}' if isinstance(step, str) else reprlib.repr(step))
+        except Misfit as misfit:
+            misfit.inside(step)
             raise
 
     def _items(self, values: list[object], hints: abc.Sequence[object]) -> list[Any]:
@@ -149,16 +110,16 @@ class _Reader:
 
     def _key(self, key: str, hint: object) -> Any:
         """JSON has made text of numbers, booleans and None."""
-        with contextlib.suppress(_Misfit):
+        with contextlib.suppress(Misfit):
             return self.read(key, hint)
-        with contextlib.suppress(_Misfit, ValueError):
-            if isinstance(parsed := json.loads(key), _PLAIN):
+        with contextlib.suppress(Misfit, ValueError):
+            if isinstance(parsed := json.loads(key), PLAIN):
                 return self.read(parsed, hint)
-        raise _Misfit(f'has the key {reprlib.repr(key)}; expected {name_of(hint)}')
+        raise Misfit(f'has the key {reprlib.repr(key)}; expected {name_of(hint)}')
 
     def _union(self, value: object, hint: object) -> Any:
         members = get_args(hint)
-        if type(value) in _PLAIN and type(value) in members:
+        if type(value) in PLAIN and type(value) in members:
             return value
         if type(value) is int and float in members:
             return self.read(value, float)
@@ -169,7 +130,7 @@ class _Reader:
             # The entry keeps the value and the members alive, so no other object gets their ids.
             self._unions[key] = (self._best_fit(value, others), value, members)
         found = self._unions[key][0]
-        if found is _Misfit:
+        if found is Misfit:
             raise _unexpected(value, hint)
         return found
 
@@ -177,19 +138,19 @@ class _Reader:
         """The first that fits. Models and TypedDicts overlook unknown keys, so there the fewest of those decide."""
         fits = []
         for hint in hints:
-            with contextlib.suppress(_Misfit):
+            with contextlib.suppress(Misfit):
                 fit = self.read(value, hint)
                 if (unknown := _count_unknown_keys(value, fit, hint)) <= 0:
                     return fit
                 fits.append((unknown, fit))
-        return min(fits, key=lambda each: each[0])[1] if fits else _Misfit
+        return min(fits, key=lambda each: each[0])[1] if fits else Misfit
 
     def _dataclass(self, value: object, hint: object, kind: Any) -> Any:
         given, hints = _checked(value, dict, hint), field_hints(hint)
         is_argument = {field.name: field.init for field in dataclasses.fields(kind)}
         for name in given:
             if name not in is_argument:
-                raise _Misfit(f'has the field {reprlib.repr(name)}, which {name_of(hint)} lacks')
+                raise Misfit(f'has the field {reprlib.repr(name)}, which {name_of(hint)} lacks')
         fields = {name: self._part(each, hints[name], name) for name, each in given.items()}
         built = _built(value, hint, lambda: kind(**{name: fields[name] for name in fields if is_argument[name]}))
         for name in fields:
@@ -201,7 +162,7 @@ class _Reader:
         given, hints = _checked(value, dict, hint), field_hints(hint)
         for name in required_keys(kind):
             if name not in given:
-                raise _Misfit(f'lacks the key {name!r} of {name_of(hint)}')
+                raise Misfit(f'lacks the key {name!r} of {name_of(hint)}')
         return {name: self._part(each, hints.get(name, Any), [name]) for name, each in given.items()}
 
 
@@ -227,20 +188,25 @@ def _scalar(value: Any, kind: type[Any]) -> Any:
         return _built(value, kind, kind, 0, value)
     if (is_text or is_number) and issubclass(kind, Decimal):
         return _built(value, kind, kind, str(value))
+    if is_text and issubclass(kind, bytes | bytearray):
+        return _built(value, kind, lambda: kind(base64.b64decode(value, validate=True)))
+    if type(value) is float and value.is_integer() and issubclass(kind, int) and kind is not bool:
+        # These are the digits that were sent, also beyond 2^53.
+        return _built(value, kind, kind, int(Decimal(repr(value))))
     if (
         (is_text and issubclass(kind, str | UUID | PurePath))
         or (is_number and issubclass(kind, float))
         or (type(value) is int and issubclass(kind, int) and kind is not bool)
     ):
         return _built(value, kind, kind, value)
-    if isinstance(value, kind) and kind not in _PLAIN:
+    if isinstance(value, kind) and kind not in PLAIN:
         return value
     raise _unexpected(value, kind)
 
 
 def _one_of(value: object, choices: abc.Sequence[object], hint: object) -> object:
     for choice in choices:
-        plain = choice if isinstance(choice, _PLAIN) else snapshot(choice, 'a choice')
+        plain = choice if isinstance(choice, PLAIN) else snapshot(choice, 'a choice')
         if plain == value and isinstance(plain, bool) == isinstance(value, bool):
             return choice
     raise _unexpected(value, hint)
@@ -249,38 +215,6 @@ def _one_of(value: object, choices: abc.Sequence[object], hint: object) -> objec
 @functools.lru_cache(maxsize=1000)
 def _pydantic_adapter(hint: object) -> Any:
     return sys.modules['pydantic'].TypeAdapter(hint)
-
-
-def _check_classes(sent: Any, arriving: Any, what: str, is_kept: Callable[[object, Any], bool]) -> None:
-    """JSON has no classes, so a subclass or a member of a union could arrive as another class with the same fields."""
-    pairs = [(sent, arriving)]
-    while pairs:
-        sent, arriving = pairs.pop()
-        if _is_record(sent) and _is_record(arriving):
-            if not is_kept(sent, _class_of(arriving)):
-                message = f'in {what}, {type(sent).__name__} would arrive as {type(arriving).__name__}'
-                advice = 'name each class in the annotation, and give it a Literal field that tells it from the others'
-                raise InvalidValueError(f'{message}; {advice}', 'INVALID_ARGUMENT')
-            pairs += [(getattr(sent, name, None), getattr(arriving, name, None)) for name in _field_names(sent)]
-        elif isinstance(sent, Mapping) and isinstance(arriving, Mapping):
-            pairs += zip(sent.values(), arriving.values(), strict=False)
-        elif isinstance(sent, list | tuple) and isinstance(arriving, list | tuple):
-            pairs += zip(sent, arriving, strict=False)
-
-
-def _is_record(value: object) -> bool:
-    return isinstance(value, Enum) or hasattr(value, '__dataclass_fields__') or hasattr(type(value), 'model_dump')
-
-
-def _class_of(record: object) -> object:
-    """Pydantic makes a subclass for `Page[Order]`."""
-    return getattr(record, '__pydantic_generic_metadata__', {}).get('origin') or type(record)
-
-
-def _field_names(record: object) -> abc.Iterable[str]:
-    if dataclasses.is_dataclass(record):
-        return [field.name for field in dataclasses.fields(record)]
-    return getattr(type(record), 'model_fields', ())
 
 
 def _checked(value: object, kind: type, hint: object) -> Any:
@@ -294,10 +228,10 @@ def _built(value: object, hint: object, build: Callable[..., object], *args: obj
     try:
         return build(*args)
     except (ValueError, TypeError, ArithmeticError, AssertionError) as error:
-        raise _Misfit(f'{_unexpected(value, hint).reason}: {str(error)[:_REASON_LENGTH_MAX]}') from error
+        raise Misfit(f'{_unexpected(value, hint).reason}: {str(error)[:_REASON_LENGTH_MAX]}') from error
 
 
-def _unexpected(value: object, hint: object) -> _Misfit:
+def _unexpected(value: object, hint: object) -> Misfit:
     # A union tries many members, so this must cost little however large the value is.
     shown = f'a {type(value).__name__}' if isinstance(value, dict | list) else reprlib.repr(value)
-    return _Misfit(f'is {shown}; expected {name_of(hint)}')
+    return Misfit(f'is {shown}; expected {name_of(hint)}')

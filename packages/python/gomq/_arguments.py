@@ -5,16 +5,22 @@ from __future__ import annotations
 import contextlib
 import functools
 import inspect
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import AsyncGenerator, Callable, Coroutine, Generator, Mapping
 from inspect import Parameter
 from typing import Any, get_args, get_origin
 
-from ._annotations import check_not_mistaken, checked_snapshot, restored
+from ._annotations import restored
+from ._arrival import check_equal, checked_snapshot
 from ._errors import InvalidValueError
 from ._hints import hint_of, signature_of
 from ._job import AsyncJob, BaseJob, Job
+from ._results import NoResult
+from ._values import snapshot
 
 _POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
+
+_ARGUMENT_ADVICE = 'annotate the parameter with the type that you pass, or pass the type that the task gets'
+_RESULT_ADVICE = "annotate the task's result with the type that it returns, or return plain JSON"
 
 
 class Arguments:
@@ -46,13 +52,15 @@ class Arguments:
         for name in others.keys() & self._named:
             raise TypeError(f'{self.function.__name__}: a payload has one {name!r}, so it cannot be a keyword here')
         return {
-            name: checked_snapshot(value, hints[name if name in self._named else self._others], f'the argument {name}')
+            name: checked_snapshot(
+                value, hints[name if name in self._named else self._others], f'the argument {name}', _ARGUMENT_ADVICE
+            )
             for name, value in {**given, **others}.items()
         }
 
     def call_of(self, job: BaseJob[Any]) -> inspect.BoundArguments:
         """Raises InvalidValueError, which makes the job dead, if its payload does not fit."""
-        with _final_for(job):
+        with job._noting_refusal():
             arguments = self._arguments_in({} if job.value is None else job.value)
         if self.takes_job:
             arguments[next(iter(self._whole.parameters))] = job
@@ -61,13 +69,22 @@ class Arguments:
         call.apply_defaults()
         return call
 
-    def checked_result(self, job: BaseJob[Any], result: object) -> object:
-        """Makes the job dead if its caller would take the result for another class, such as `Declined` for `Paid`."""
-        if not isinstance(result, str | int | float | None):
-            with _final_for(job), contextlib.suppress(TypeError):
-                if self.result_hint is not Any:
-                    check_not_mistaken(result, self.result_hint, 'the result')
-        return result
+    def stored_result(self, result: object) -> object:
+        """The result as JSON, or a `NoResult` if its reader would get another value."""
+        if result is None or isinstance(result, Coroutine | Generator | AsyncGenerator):
+            # The caller fails a job whose code has not run.
+            return result
+        try:
+            plain = snapshot(result, 'the result', takes_bytes=True)
+            try:
+                arriving = restored(plain, self.result_hint, 'the result')
+            except Exception:
+                # A reader with this annotation gets the error itself, and others can use the JSON.
+                return result
+            check_equal(result, arriving, 'the result', _RESULT_ADVICE)
+        except InvalidValueError as error:
+            return NoResult(error)
+        return plain
 
     @functools.cached_property
     def _hints(self) -> dict[str | None, Any]:
@@ -110,7 +127,10 @@ def restore_value(job: BaseJob[Any], handler: Callable[..., object]) -> None:
     except TypeError:
         # The handler is an object that cannot be hashed.
         hint = _value_hint.__wrapped__(handler)
-    with _final_for(job), contextlib.suppress(TypeError):
+    with job._noting_refusal(), contextlib.suppress(TypeError):
+        if hint is bytes and isinstance(job.value, str):
+            # A payload carries its own bytes, so this is not base64.
+            raise InvalidValueError('job.value is text; expected bytes', 'INVALID_ARGUMENT')
         job.value = restored(job.value, hint, 'job.value')
 
 
@@ -122,13 +142,3 @@ def _value_hint(handler: Callable[..., object]) -> object:
         if get_origin(hint) in (Job, AsyncJob):
             return get_args(hint)[0]
     return Any
-
-
-@contextlib.contextmanager
-def _final_for(job: BaseJob[Any]) -> Iterator[None]:
-    """Each attempt would get the same payload."""
-    try:
-        yield
-    except InvalidValueError as error:
-        job._refusals.append(error)
-        raise

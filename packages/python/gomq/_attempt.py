@@ -81,7 +81,7 @@ class Attempt:
         settle: Callable[[Attempt, Outcome | None, bytes | None], None],
         is_closing: Callable[[], bool],
     ) -> None:
-        self._item, self._queue = item, queue
+        self._item, self.queue = item, queue
         self.id: str = item['id']
         self.receipt: str = item['receipt']
         self.lease_seconds: float = item['leaseMs'] / 1000
@@ -122,12 +122,12 @@ class Attempt:
 
     def death_of(self, outcome: Outcome) -> Death | None:
         """None unless the job is dead once the broker has stored this outcome."""
-        is_dead = outcome['outcome'] == 'dead' or 'resultError' in outcome or self._uses_last_attempt(outcome)
+        is_dead = outcome['outcome'] == 'dead' or self._uses_last_attempt(outcome)
         if not is_dead or self._item['encoding'] == 'bad':
             return None
         item = {**self._item, 'checkpoint': json.loads(self._checkpoint)} if self._checkpoint else self._item
-        reason = outcome.get('reason') or outcome.get('resultError') or _RUNS_ONCE
-        return Death(self._queue, marshal.dumps(item), str(reason))
+        reason = outcome.get('reason') or _RUNS_ONCE
+        return Death(self.queue, marshal.dumps(item), str(reason))
 
     def _uses_last_attempt(self, outcome: Outcome) -> bool:
         last = self._item['maxAttempts']

@@ -10,11 +10,12 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ._errors import WaitTimeoutError
-from ._handle import ENDS, status_of
+from ._handle import ENDS
 from ._job import AsyncJob, Handlers, Job
 from ._memory import Enqueued, Memory, Stored
 from ._program import Around, Program, is_async
 from ._recorder import Recorder, Run
+from ._results import NoResult
 from ._stand_in import standing_in
 from ._task import handlers_of
 
@@ -169,7 +170,7 @@ class FakeBroker:
         fields: Any = {name: job.options[name] for name in job.options.keys() & {'key', 'tenant', 'headers'}}
         fields.update(id=job.id, queue=job.queue, kind=job.kind, checkpoint=stored.checkpoint)
         fields.update(attempt=stored.attempt, max_attempts=stored.max_attempts, postponements=stored.postponements)
-        recorder = Recorder(job.value, [status_of(self.memory.jobs[id].status()) for id in stored.children], fields)
+        recorder = Recorder(job.value, [self.memory.jobs[id].status() for id in stored.children], fields)
         try:
             yield recorder
         except BaseException as error:
@@ -182,7 +183,9 @@ class FakeBroker:
 
     def _settle(self, stored: Stored, recorder: Recorder) -> None:
         run = recorder.run
-        stored.checkpoint, stored.result, stored.error = run.checkpoint, run.result, run.reason
+        stored.checkpoint, stored.result, stored.error = run.checkpoint, vars(run)['result'], run.reason
+        if isinstance(lost := stored.result, NoResult):
+            stored.result, stored.error, stored.code = None, lost.error.message, lost.error.code
         if terms := recorder.suspension:
             stored.children = [*run.after, *(self.memory.add(child)['id'] for child in json.loads(terms.children))]
             stored.state, stored.on_child_failure = 'blocked', str(terms.fields['onChildFailure'] or 'fail')

@@ -25,7 +25,7 @@ from multiprocessing.connection import Connection
 from typing import Any
 
 from ._descendants import Descendants
-from ._errors import InvalidValueError, JobDeadError, JobStopped
+from ._errors import JobDeadError, JobStopped
 from ._job import AsyncJob, BaseJob, Job
 from ._loop import SideWork, new_loop, side_work
 from ._messages import (
@@ -51,9 +51,9 @@ from ._messages import (
 from ._options import running_job
 from ._outcomes import RETURNED, Outcome, failure_of
 from ._program import OnDead, Program, is_async
+from ._results import NoResult, encoded_result
 from ._stop import listen_for_stops
 from ._transport import log
-from ._values import encode
 
 _PR_SET_PDEATHSIG = 1
 _SIGNALS = (signal.SIGINT, signal.SIGTERM)
@@ -309,13 +309,9 @@ class _Child:
 
     def _succeed(self, job: BaseJob[Any], result: object) -> None:
         self._exit_if_forked(SystemExit())
-        try:
-            encoded = None if result is None else encode(result, 'the result')
-        except InvalidValueError as error:
-            log.error('job %s is dead, because its result cannot be stored: %s', job.id, error)
-            self._end(job, {'outcome': 'dead', 'reason': error.message, 'code': error.code})
-        except Exception as error:
-            self._fail(job, error)
+        encoded = None if result is None else encoded_result(result)
+        if isinstance(encoded, NoResult):
+            self._end(job, {'outcome': 'done', 'resultError': encoded.error.message, 'code': encoded.error.code})
         else:
             self._end(job, {'outcome': 'done'}, encoded)
 

@@ -9,13 +9,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar
 
 from ._annotations import restored
-from ._errors import GomqError, JobCancelledError, JobDeadError, WaitTimeoutError
+from ._errors import JobCancelledError, JobDeadError, WaitTimeoutError
+from ._results import GuardsResult, NoResult, missing_result, result_in
 from ._transport import PATIENCE_SECONDS, Line, Transport, is_crowded
 from ._values import request_body, snapshot, value_in
 
 _POLL_SECONDS = 20.0
 # The broker may wait for a worker that has fetched the job ahead.
 _RECALL_SECONDS = 10.0
+_STATUS_FIELDS = ('id', 'state', 'attempt', 'progress', 'result', 'error', 'code')
 ENDS = ('done', 'dead', 'cancelled')
 
 if TYPE_CHECKING:
@@ -51,6 +53,10 @@ class JobStatus:
     def tenant(self) -> str | None:
         """None if the job has no tenant."""
         return vars(self).get('_tenant')
+
+
+class _ChildWithoutResult(GuardsResult, JobStatus):
+    pass
 
 
 @dataclass(frozen=True)
@@ -110,8 +116,7 @@ class JobHandle(Generic[Result_co]):
 
         Raises:
             JobDeadError, JobCancelledError: The job has not succeeded.
-            GomqError: The job is done, but its result could not be stored.
-            InvalidValueError: The result does not fit the annotation of the job's task.
+            InvalidValueError: The job is done, but its result could not be stored, or does not fit its annotation.
             WaitTimeoutError: It has not finished within `timeout` seconds.
         """
         wait = Wait(timeout)
@@ -154,8 +159,8 @@ class JobHandle(Generic[Result_co]):
 
     def _result_of(self, job: JobStatus) -> Result_co:
         _check_success(job)
-        if job.result is None and job.code is not None:
-            raise GomqError(f'job {job.id} is done, but has no result: {job.error}', job.code)
+        if job.code is not None:
+            raise missing_result(job.id, job.error, job.code).error
         result: Result_co = restored(job.result, self._result_hint, 'the result')
         return result
 
@@ -201,10 +206,21 @@ def deadline_in(seconds: float | None) -> float:
 
 def status_of(job: Mapping[str, Any]) -> JobStatus:
     """Reads a job in an answer."""
-    fields = {name: job[name] for name in ('id', 'state', 'attempt', 'progress', 'result', 'error', 'code')}
-    status = JobStatus(**fields)
+    status = JobStatus(**{name: job[name] for name in _STATUS_FIELDS})
     vars(status).update(_value=value_in(job), _tenant=job.get('tenant'))
     return status
+
+
+def child_of(job: Mapping[str, Any] | None, refusals: list[BaseException]) -> JobStatus:
+    """Reads a child in an answer. If reading its `result` raises, that error is added to the parent's `refusals`."""
+    if job is None:
+        # An erased child counts as cancelled.
+        return JobStatus('', 'cancelled', 0, None, None, 'the job is no longer kept', 'NO_SUCH_JOB')
+    fields = {name: job[name] for name in _STATUS_FIELDS} | {'result': result_in(job)}
+    if not isinstance(fields['result'], NoResult):
+        return JobStatus(**fields)
+    refusals.append(fields['result'].error)
+    return _ChildWithoutResult(**fields)
 
 
 def _check_success(job: JobStatus) -> None:

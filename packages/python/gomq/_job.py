@@ -7,12 +7,13 @@ import math
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping
 from concurrent import futures
 from concurrent.futures import Future
+from datetime import timedelta
 from numbers import Real
 from typing import TYPE_CHECKING, Any, Generic, Literal, Protocol, TypeVar
 
-from ._children import children_of
+from ._arrival import checked_snapshot
 from ._errors import InvalidValueError, JobStopped
-from ._handle import JobStatus
+from ._handle import JobStatus, child_of
 from ._messages import (
     Charge,
     Chunk,
@@ -26,7 +27,7 @@ from ._messages import (
     SaveCheckpoint,
     Suspend,
 )
-from ._options import HasId, NewJob, children_in
+from ._options import HasId, NewJob, children_in, milliseconds
 from ._outcomes import failure_of
 from ._stop import Stop
 from ._values import COST_MAX, encode, value_in
@@ -36,6 +37,8 @@ _UNCONFIRMED_BYTES_MAX = 256 * 1024
 _CHUNK_OVERHEAD_BYTES = 64
 _LOG_LINE_LENGTH_MAX = 1000
 _CHECK_SECONDS = 0.05
+
+_CHECKPOINT_ADVICE = 'save dicts with text keys, lists, text, numbers, booleans or None, and convert them back yourself'
 
 _Done = TypeVar('_Done')
 if TYPE_CHECKING:
@@ -125,7 +128,8 @@ class BaseJob(Generic[_Done, _Value]):
             raise JobStopped(self.stop.reason)
         if chunk is None:
             return self._done(None)
-        encoded = self._encoded(chunk, 'the chunk')
+        with self._noting_refusal():
+            encoded = encode(chunk, 'the chunk')
         done = self._tell(Chunk(encoded))
         self._unconfirmed_bytes += len(encoded) + _CHUNK_OVERHEAD_BYTES
         return done if self._unconfirmed_bytes < _UNCONFIRMED_BYTES_MAX else self._save(Flush())
@@ -133,11 +137,12 @@ class BaseJob(Generic[_Done, _Value]):
     def save_checkpoint(self, checkpoint: object) -> _Done:
         """Stores a JSON value of up to 64 KiB, which later attempts get as `checkpoint`. It waits through an outage.
 
+        A value that would come back as another, such as a set or a date, is refused, and the job is then dead.
+
         In a closing worker it stores the value and then raises JobStopped, and another worker goes on from there.
         """
-        encoded = self._encoded(checkpoint, 'the checkpoint')
-        self.checkpoint = checkpoint
-        return self._save(SaveCheckpoint(encoded))
+        self.checkpoint = self._checked(checkpoint)
+        return self._save(SaveCheckpoint(encode(self.checkpoint)))
 
     def suspend(
         self,
@@ -163,30 +168,30 @@ class BaseJob(Generic[_Done, _Value]):
         terms = Suspend(
             {**children_in(after), 'onChildFailure': on_child_failure, 'exclusive': exclusive},
             children=encode([job._item(queue=job.queue) for job in new], 'the list of children'),
-            checkpoint=None if checkpoint is None else self._encoded(checkpoint, 'the checkpoint'),
+            checkpoint=None if checkpoint is None else encode(self._checked(checkpoint)),
         )
         return self._save(terms)
 
-    def postpone(self, *, delay_ms: float, whole_queue: bool = False, whole_tenant: bool = False) -> _Done:
+    def postpone(self, *, delay_ms: float | timedelta, whole_queue: bool = False, whole_tenant: bool = False) -> _Done:
         """Lets the job run again later, without using an attempt. Return after this call.
 
         `whole_queue` and `whole_tenant` also pause the other jobs for that time, as after a rate limit.
         """
         pauses = {'wholeGroup': whole_queue or None, 'wholeTenant': whole_tenant or None}
-        return self._tell(Decision({'outcome': 'returned', 'delayMs': round(delay_ms), **pauses}))
+        return self._tell(Decision({'outcome': 'returned', 'delayMs': round(milliseconds(delay_ms)), **pauses}))
 
-    def nack(self, *, delay_ms: float | None = None, reason: object = None) -> _Done:
+    def nack(self, *, delay_ms: float | timedelta | None = None, reason: object = None) -> _Done:
         """Fails this attempt. If the job has another, it begins after `delay_ms`. Return after this call.
 
         Args:
             delay_ms: By default the queue's delay.
             reason: A text or an exception.
         """
-        if delay_ms is not None and not 0 <= delay_ms < math.inf:
+        if delay_ms is not None and not 0 <= milliseconds(delay_ms) < math.inf:
             raise InvalidValueError(f'delay_ms is {delay_ms!r}; expected a number from 0 up', 'INVALID_ARGUMENT')
         text = 'the handler has called nack' if reason is None else str(reason)[:_LOG_LINE_LENGTH_MAX]
         failure = failure_of(reason) if isinstance(reason, BaseException) else {'outcome': 'retry', 'reason': text}
-        delay = None if delay_ms is None else round(delay_ms)
+        delay = None if delay_ms is None else round(milliseconds(delay_ms))
         return self._tell(Decision({**failure, 'delayMs': delay, 'lacksRoom': None}))
 
     def fail(self, reason: object) -> _Done:
@@ -204,9 +209,15 @@ class BaseJob(Generic[_Done, _Value]):
         self._unconfirmed_bytes = 0
         return self._done(self._parent.ask(self._receipt, request))
 
-    def _encoded(self, value: object, what: str) -> bytes:
+    def _checked(self, checkpoint: object) -> Any:
+        with self._noting_refusal():
+            return checked_snapshot(checkpoint, Any, 'the checkpoint', _CHECKPOINT_ADVICE)
+
+    @contextlib.contextmanager
+    def _noting_refusal(self) -> Iterator[None]:
+        """Each attempt would get the same error, so it makes the job dead."""
         try:
-            return encode(value, what)
+            yield
         except InvalidValueError as error:
             self._refusals.append(error)
             raise
@@ -225,13 +236,17 @@ class Job(BaseJob[None, _Value]):
     """What a handler gets that is a plain function. `Job[Order]` tells a type checker the type of `value`."""
 
     def results(self) -> Iterator[JobStatus]:
-        """Yields the children that the job has waited for: those of `after`, and then those of `children`."""
+        """Yields the children that the job has waited for: those of `after`, and then those of `children`.
+
+        The `result` of a task's child has that task's type. If it could not be stored, reading it raises
+        InvalidValueError, which makes this job dead.
+        """
         index: int | None = 0
         while index is not None:
             answer = self._parent.ask(self._receipt, ReadChildren(index))
             self._done(answer)
             page = answer.result()
-            yield from children_of(page['children'])
+            yield from (child_of(child, self._refusals) for child in page['children'])
             index = page['next']
 
     def _done(self, answer: Future[Any] | None) -> None:
@@ -255,13 +270,13 @@ class AsyncJob(BaseJob[Awaitable[None], _Value]):
         self._unawaited: dict[Future[Any], None] = {}
 
     async def results(self) -> AsyncIterator[JobStatus]:
-        """Yields the children that the job has waited for: those of `after`, and then those of `children`."""
+        """See `Job.results`."""
         index: int | None = 0
         while index is not None:
             answer = self._parent.ask(self._receipt, ReadChildren(index))
             await _end_of(answer)
-            for child in children_of(answer.result()['children']):
-                yield child
+            for child in answer.result()['children']:
+                yield child_of(child, self._refusals)
             index = answer.result()['next']
 
     def _done(self, answer: Future[Any] | None) -> Awaitable[None]:

@@ -47,6 +47,8 @@ class Leases:
         self._result_bytes: dict[str, int] = {}
         self._closed = threading.Event()
         self._slowness = 1
+        # By queue, the first job that was done without its result.
+        self._reported_jobs: dict[str, str] = {}
 
     def __len__(self) -> int:
         return len(self._held)
@@ -146,10 +148,17 @@ class Leases:
             answers = [{'ok': False, 'code': error.code, 'detail': error.message}] * len(batch)
         for settlement, answer in zip(batch, answers, strict=True):
             if answer['ok']:
+                self._report_missing_result(settlement)
                 self._on_stored(settlement.attempt, settlement.outcome)
             if answer['ok'] or not self._handle_refusal(settlement, answer['code'], answer['detail']):
                 del self._held[settlement.attempt.receipt]
                 self._result_bytes.pop(settlement.attempt.receipt, None)
+
+    def _report_missing_result(self, settlement: Settlement) -> None:
+        attempt, reason = settlement.attempt, settlement.outcome.get('resultError')
+        if reason and self._reported_jobs.setdefault(attempt.queue, attempt.id) == attempt.id:
+            text = 'job %s of %s is done, but has no result: %s. This is logged once for each queue'
+            log.warning(text, attempt.id, attempt.queue, reason)
 
     def _handle_refusal(self, settlement: Settlement, code: str, detail: str) -> bool:
         """Returns whether another outcome takes the place of this one."""
@@ -160,7 +169,6 @@ class Leases:
             return False
         if settlement.result is not None:
             # Finished work must not run again because its result is refused.
-            log.error('job %s is dead, because its result cannot be stored: %s', id, detail)
             outcome = {**settlement.outcome, 'resultError': detail, 'code': code}
         else:
             outcome = {'outcome': 'retry', 'reason': detail, 'code': code, 'cost': settlement.outcome.get('cost')}

@@ -50,6 +50,7 @@ class Stored:
     checkpoint: Any = None
     result: Any = None
     error: str | None = None
+    code: str | None = None
     output: list[Any] = field(default_factory=list)
 
     def status(self) -> dict[str, Any]:
@@ -57,7 +58,7 @@ class Stored:
         return {
             **{'id': self.job.id, 'state': self.state, 'attempt': self.attempt - (self.state == 'queued')},
             **{'queue': self.job.queue, 'kind': self.job.kind},
-            **{'progress': None, 'result': self.result, 'error': self.error, 'code': None},
+            **{'progress': None, 'result': self.result, 'error': self.error, 'code': self.code},
             **{'value': self.item['body'], 'encoding': self.item.get('encoding'), 'tenant': self.item.get('tenant')},
         }
 

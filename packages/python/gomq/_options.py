@@ -8,11 +8,11 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any, Literal, Protocol, TypedDict
 
+from ._arrival import payload_snapshot
 from ._errors import InvalidValueError
-from ._values import snapshot
 
 # The id of the job whose handler is running. A full broker keeps room for the jobs that handlers add.
 running_job: ContextVar[str | None] = ContextVar('gomq.running_job', default=None)
@@ -36,19 +36,19 @@ class JobOptions(TypedDict, total=False):
     tenant: str
     key: str
     headers: Mapping[str, str]
-    delay_ms: int
+    delay_ms: int | timedelta
     deliver_at: datetime
-    ttl_ms: int
-    keep_ms: int
+    ttl_ms: int | timedelta
+    keep_ms: int | timedelta
     max_attempts: int
-    attempt_timeout_ms: int
+    attempt_timeout_ms: int | timedelta
     retry: Mapping[str, Any]
     unique: str
     unique_while: Literal['open', 'waiting']
     dedupe_id: str
-    dedupe_ms: int
+    dedupe_ms: int | timedelta
     replace: bool
-    max_wait_ms: int
+    max_wait_ms: int | timedelta
     after: Iterable[HasId | str]
     on_child_failure: Literal['run', 'wait', 'fail']
 
@@ -58,7 +58,7 @@ class ScheduleTimes(TypedDict, total=False):
 
     cron: str
     time_zone: str
-    every_ms: int
+    every_ms: int | timedelta
     missed: Literal['last', 'skip', 'all']
     skip_while_open: bool
     start_at: datetime
@@ -75,9 +75,9 @@ class ScheduledJobOptions(TypedDict, total=False):
     tenant: str
     key: str
     headers: Mapping[str, str]
-    ttl_ms: int
+    ttl_ms: int | timedelta
     max_attempts: int
-    attempt_timeout_ms: int
+    attempt_timeout_ms: int | timedelta
     retry: Mapping[str, Any]
 
 
@@ -87,7 +87,7 @@ class QueueSettings(TypedDict, total=False):
     max_attempts: int
     max_interruptions: int | Literal[False]
     retry: Mapping[str, Any]
-    ack_timeout_ms: int
+    ack_timeout_ms: int | timedelta
     in_work_max: int | Literal[False]
     rate: Mapping[str, Any] | Literal[False]
     tenants: Mapping[str, Any] | Literal[False]
@@ -119,7 +119,7 @@ def new_job(queue: str, value: object, options: Mapping[str, Any]) -> NewJob:
     if isinstance(value, bytes | bytearray | memoryview):
         fields['encoding'] = 'base64'
         value = base64.b64encode(value).decode()
-    return NewJob(queue, fields, snapshot(value, 'the value'))
+    return NewJob(queue, fields, payload_snapshot(value))
 
 
 def new_schedule(queue: str, name: str, when: ScheduleTimes, value: object, options: Mapping[str, Any]) -> object:
@@ -155,6 +155,11 @@ def fields_of(options: Mapping[str, Any], known: Collection[str]) -> dict[str, A
     """The options with the broker's names, also in nested dicts. Raises TypeError for an unknown name."""
     _check_names(options, known)
     return _renamed(options)
+
+
+def milliseconds(duration: Any) -> Any:
+    """Converts a `timedelta`, and rounds it up. Any other value is returned itself."""
+    return -(-duration // timedelta(milliseconds=1)) if isinstance(duration, timedelta) else duration
 
 
 def python_fields(fields: Mapping[str, Any]) -> dict[str, Any]:
@@ -194,4 +199,8 @@ def _field_value(name: str, value: object) -> object:
         if value.tzinfo is None:
             raise InvalidValueError(f'{name} has no time zone; give it a tzinfo', 'INVALID_ARGUMENT')
         return round(value.timestamp() * 1000)
+    if name == 'ms' or name.endswith('_ms'):
+        return [milliseconds(each) for each in value] if isinstance(value, list | tuple) else milliseconds(value)
+    if isinstance(value, timedelta):
+        raise InvalidValueError(f'{name} is a timedelta; only options that end in _ms take one', 'INVALID_ARGUMENT')
     return _renamed(value) if isinstance(value, Mapping) else value

@@ -5,14 +5,14 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping
 from concurrent.futures import Future
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from typing import Any, Literal, TypedDict
 
 from ._errors import JobStopped
-from ._handle import JobStatus
 from ._memory import Enqueued
 from ._messages import Charge, Chunk, Decision, Line, Progress, ReadChildren, Report, Request, SaveCheckpoint, Suspend
 from ._options import fields_of
+from ._results import GuardsResult, NoResult, encoded_result
 from ._values import encode, value_in
 
 
@@ -40,13 +40,13 @@ class Child:
     value: Any
 
 
-@dataclass
-class Run:
+@dataclass(repr=False)
+class Run(GuardsResult):
     """What a handler has done. All values have been through JSON, and `run` gives the result of a task its type.
 
     Attributes:
         outcome: 'done', unless it has called `postpone`, `nack`, `fail` or `suspend`.
-        result: What it has returned, if it is done.
+        result: What it has returned, if it is done. If that cannot be stored, reading this raises InvalidValueError.
         output, logs: Its chunks, and the lines of its log.
         checkpoint, progress: The last of each.
         cost: The sum of its charges.
@@ -72,7 +72,7 @@ class Run:
 class Recorder:
     """Stands in for the parent process. As there, the first decision counts."""
 
-    def __init__(self, value: object, results: Iterable[object], fields: JobFields) -> None:
+    def __init__(self, value: object, children: Iterable[Mapping[str, Any]], fields: JobFields) -> None:
         # Only the names of the fields are the broker's, and not the keys within them.
         given = fields_of(dict.fromkeys(fields, True), JobFields.__annotations__)
         self.item: dict[str, Any] = {'id': 'test', 'receipt': '', 'attempt': 1, 'maxAttempts': 10}
@@ -81,13 +81,14 @@ class Recorder:
             bytes(value) if isinstance(value, bytes | bytearray | memoryview) else _sent(value, 'the value')
         )
         self.queue = fields.get('queue', 'test')
-        self._children = _sent([asdict(_status_of(*each)) for each in enumerate(results)], 'the result of a child')
+        self._children = list(children)
         self.suspension: Suspend | None = None
         self.run = Run(checkpoint=_sent(fields.get('checkpoint'), 'the checkpoint'))
 
     def end(self, result: object) -> Run:
         if self.run.outcome == 'done':
-            self.run.result = _sent(result, 'the result')
+            encoded = encoded_result(result)
+            self.run.result = encoded if isinstance(encoded, NoResult) else json.loads(encoded)
         return self.run
 
     def tell(self, receipt: str, report: Report) -> None:
@@ -135,10 +136,6 @@ class Recorder:
             self.run.children.append(Child(child['queue'], child.get('kind'), value))
         if terms.checkpoint is not None:
             self.run.checkpoint = json.loads(terms.checkpoint)
-
-
-def _status_of(index: int, result: object) -> JobStatus:
-    return result if isinstance(result, JobStatus) else JobStatus(f'child-{index}', 'done', 1, None, result, None, None)
 
 
 def _sent(value: object, what: str) -> Any:

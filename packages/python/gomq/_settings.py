@@ -33,4 +33,4 @@ def _holds(given: object, stored: object) -> bool:
         return isinstance(stored, Mapping) and all(_holds(value, stored.get(name)) for name, value in given.items())
     if given is False:
         return not stored
-    return stored == (list(given) if isinstance(given, tuple) else given)
+    return stored == given

@@ -11,6 +11,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ._errors import GomqError
+from ._options import milliseconds
 from ._outcomes import RETURNED
 from ._program import Program
 from ._transport import PATIENCE_SECONDS, Transport, is_crowded
@@ -23,6 +24,8 @@ POLL_SECONDS = 1
 _GRACE_MS = 60_000
 # A prefetched job that has not started by then goes back, because another worker may be idle.
 _WAIT_SECONDS = 0.1
+# A broker that is recovering may stretch a poll to five seconds.
+_ANSWER_SECONDS = POLL_SECONDS + PATIENCE_SECONDS
 
 
 class Source:
@@ -39,7 +42,7 @@ class Source:
         self._poll = {'queue': name, 'kinds': kinds, 'host': socket.gethostname(), 'pid': os.getpid()}
         self.prefetched: deque[dict[str, Any]] = deque()
         self._start_by = 0.0
-        self._may_prefetch = False
+        self._may_prefetch = self._has_taken = False
 
     @property
     def start_by(self) -> float:
@@ -62,11 +65,19 @@ class Source:
             raise GomqError(f'{advice}; the broker has refused the settings: {error}', error.code) from None
 
     def take(self, count: int, prefetch: int, waits: bool, gives_up: Callable[[], bool]) -> list[dict[str, Any]]:
-        """Returns the jobs that start at once. Call it only while none is prefetched."""
+        """Returns the jobs that start at once. Call it only while none is prefetched.
+
+        A lost answer may have had jobs, which only a repeat of the request gets. So a worker that has reached a broker
+        before gives up only when the request has had its time.
+        """
         fields = {**self._poll, 'max': count, 'waitMs': POLL_SECONDS * 1000 if waits else 0, 'graceMs': _GRACE_MS}
         body = request_body({**fields, 'prefetch': prefetch if self._may_prefetch else 0})
         sent_at = time.monotonic()
-        answer = self._request('POST', 'groups/take', body, gives_up)
+        due = sent_at + _ANSWER_SECONDS if self._has_taken else sent_at
+        answer = self._request(
+            'POST', 'groups/take', body, lambda: gives_up() and time.monotonic() >= due, is_change=True
+        )
+        self._has_taken = True
         if items := [self._with_limits(item) for item in answer['items']]:
             self._may_prefetch = answer.get('mayPrefetch', False)
         if later := [item for item in items if 'startWithinMs' in item]:
@@ -86,19 +97,21 @@ class Source:
         """A job that `add` or another language has enqueued lacks the options of its task."""
         options = getattr(self.program.handler_of(item.get('kind')), 'task_options', {})
         if limit_ms := options.get('attempt_timeout_ms'):
-            item.setdefault('attemptTimeoutMs', limit_ms)
+            item.setdefault('attemptTimeoutMs', milliseconds(limit_ms))
         if (most := options.get('max_attempts')) and most < item['maxAttempts']:
             item.update(maxAttempts=most, runsOnce=most == 1, isLimitedByTask=True)
         return item
 
-    def _request(self, method: str, path: str, body: bytes, gives_up: Callable[[], bool]) -> Any:
+    def _request(
+        self, method: str, path: str, body: bytes, gives_up: Callable[[], bool], is_change: bool = False
+    ) -> Any:
         try:
             return self.transport.request(
                 method,
                 path,
                 body,
-                # A broker that is recovering may stretch a poll to five seconds.
-                patience=POLL_SECONDS + PATIENCE_SECONDS,
+                is_change=is_change,
+                patience=_ANSWER_SECONDS,
                 gives_up=gives_up,
                 may_pass=lambda error: is_crowded(error) or error.code == 'DISK_FULL',
             )

@@ -13,6 +13,7 @@ from ._handle import JobHandle
 from ._job import AsyncJob, BaseJob, Job
 from ._options import JobOptions, NewJob, ScheduleTimes, fields_of
 from ._program import is_async
+from ._results import result_hints
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -173,6 +174,7 @@ def declare(queue: Queue, takes_job: bool, options: JobOptions, function: Any) -
             message = f'the queue {queue.name} has a task {task.kind} already, in {place[0]}'
             raise ValueError(f"{message}; give one of them another name, with task(kind='name')")
     queue._tasks[task.kind] = task._handler()
+    result_hints[queue.name, task.kind] = lambda: task._arguments.result_hint
     _queues[queue] = None
     return task
 
@@ -209,7 +211,7 @@ class _Handler:
         return handler_of, (named if is_task else function, self.arguments.takes_job)
 
     def __call__(self, job: BaseJob[Any]) -> Any:
-        return self.arguments.checked_result(job, self._call(job))
+        return self.arguments.stored_result(self._call(job))
 
     def _call(self, job: BaseJob[Any]) -> Any:
         call = self.arguments.call_of(job)
@@ -218,7 +220,7 @@ class _Handler:
 
 class _AsyncHandler(_Handler):
     async def __call__(self, job: BaseJob[Any]) -> Any:
-        return self.arguments.checked_result(job, await self._call(job))
+        return self.arguments.stored_result(await self._call(job))
 
 
 def _check_options(options: JobOptions) -> None:

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import dataclasses
-import functools
 import json
+import math
+import re
+import reprlib
 from collections import deque
-from collections.abc import Iterable, Mapping, Set
+from collections.abc import Iterable, Iterator, Mapping, Set
 from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -27,21 +30,41 @@ COST_MAX = 1e15
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(',', ':'))
 
 
-def encode(value: object, what: str = 'the request', *, is_sparse: bool = False) -> bytes:
+# Finds each integer that may have more than 64 bits.
+_LONG_DIGITS = re.compile(rb'[:,\[]-?\d{19}')
+
+_ADVICE = 'use dicts, lists, text, finite numbers, booleans, None, dates or dataclasses'
+
+
+class Misfit(Exception):
+    """A part of a value is refused. The exception collects the path on its way up."""
+
+    def __init__(self, reason: str) -> None:
+        self.reason = reason
+        self._steps: list[str] = []
+
+    def inside(self, step: str | list[object]) -> Misfit:
+        """`step` is the name of a field, or a list of one index or key."""
+        self._steps.append(f'.{step}' if isinstance(step, str) else reprlib.repr(step))
+        return self
+
+    def error_in(self, what: str) -> InvalidValueError:
+        return InvalidValueError(f'{what}{"".join(reversed(self._steps))} {self.reason}', 'INVALID_ARGUMENT')
+
+
+def encode(value: object, what: str = 'the request', *, is_sparse: bool = False, takes_bytes: bool = False) -> bytes:
     """Strict JSON in UTF-8, with everyday values such as dates converted. Raises InvalidValueError.
 
     Args:
         is_sparse: Leaves out the fields of pydantic models that were never set.
+        takes_bytes: Makes base64 of bytes, which only an annotation brings back.
     """
     try:
-        try:
-            text = _ENCODER.encode(value)
-        except TypeError:
-            # The encoder's own hook is not called for keys.
-            text = _ENCODER.encode(_converted(value, is_sparse))
-    except Exception as error:
-        advice = 'use dicts, lists, text, finite numbers, booleans, None, dates or dataclasses'
-        raise InvalidValueError(f'{what} is not JSON: {error}; {advice}', 'INVALID_ARGUMENT') from error
+        text = _ENCODER.encode(value)
+    except Exception:
+        # The encoder's own hook is not called for keys, and its errors name no part.
+        with _refusing(what):
+            text = _ENCODER.encode(_Converter(is_sparse, takes_bytes).convert(value))
     # A lone surrogate, as in an undecodable file name, becomes a JSON escape.
     encoded = text.encode(errors='backslashreplace')
     if len(encoded) > _BYTES_MAX:
@@ -50,9 +73,15 @@ def encode(value: object, what: str = 'the request', *, is_sparse: bool = False)
     return encoded
 
 
-def snapshot(value: object, what: str) -> Any:
+def snapshot(value: object, what: str, *, takes_bytes: bool = False) -> Any:
     """The value as it will arrive, safe from later changes by its owner. Raises InvalidValueError."""
-    return json.loads(encode(value, what))
+    encoded = encode(value, what, takes_bytes=takes_bytes)
+    plain = json.loads(encoded)
+    if type(plain) is int or _LONG_DIGITS.search(encoded):
+        # The broker would take some longer integers for floats, because JavaScript writes those so.
+        with _refusing(what):
+            _Converter(is_sparse=False, takes_bytes=False).convert(plain)
+    return plain
 
 
 def json_object(fields: Mapping[str, object], **encoded: bytes | None) -> bytes:
@@ -79,30 +108,64 @@ def value_in(item: Mapping[str, Any]) -> Any:
     return base64.b64decode(item['value']) if item.get('encoding') == 'base64' else item.get('value')
 
 
-def _converted(value: Any, is_sparse: bool) -> Any:
-    """Knows the values of numpy by their methods, so that the library is not imported."""
-    if value is None or isinstance(value, str | int | float):
-        return value
-    convert = functools.partial(_converted, is_sparse=is_sparse)
-    if isinstance(value, Mapping):
-        return {key if isinstance(key, tuple) else convert(key): convert(each) for key, each in value.items()}
-    if isinstance(value, list | tuple | Set | deque):
-        return [convert(each) for each in value]
-    if isinstance(value, Enum):
-        return convert(value.value)
-    if isinstance(value, date | time):
-        return value.isoformat()
-    if isinstance(value, timedelta):
-        return value.total_seconds()
-    if isinstance(value, Decimal | UUID | PurePath):
-        return str(value)
-    kind = type(value)
-    if is_model(kind):
-        return dumped(value, is_sparse)
-    if dataclasses.is_dataclass(kind):
-        return {field.name: convert(getattr(value, field.name)) for field in dataclasses.fields(kind)}
-    if hasattr(kind, 'tolist') and hasattr(kind, 'dtype'):
-        # By itself, `tolist` makes a time with nanoseconds an integer.
-        has_times = getattr(value.dtype, 'kind', None) == 'M'
-        return convert((value.astype(str) if has_times else value).tolist())
-    raise TypeError(f'Object of type {kind.__name__} is not JSON serializable')
+@contextlib.contextmanager
+def _refusing(what: str) -> Iterator[None]:
+    try:
+        yield
+    except Misfit as misfit:
+        raise misfit.error_in(what) from None
+    except Exception as error:
+        raise InvalidValueError(f'{what} is not JSON: {error}; {_ADVICE}', 'INVALID_ARGUMENT') from error
+
+
+@dataclasses.dataclass(frozen=True)
+class _Converter:
+    is_sparse: bool
+    takes_bytes: bool
+
+    def convert(self, value: Any) -> Any:
+        """Knows the values of numpy by their methods, so that the library is not imported."""
+        if isinstance(value, float) and not math.isfinite(value):
+            raise Misfit(f'is not JSON: it is {value}; use None or text')
+        if isinstance(value, int) and not -(2**63) <= value < 2**64:
+            raise Misfit('is an integer of more than 64 bits; send it as text')
+        if value is None or isinstance(value, str | int | float):
+            return value
+        if isinstance(value, Mapping):
+            return {self._key(key): self._part(each, [key]) for key, each in value.items()}
+        if isinstance(value, list | tuple | Set | deque):
+            return [self._part(each, [index]) for index, each in enumerate(value)]
+        if isinstance(value, Enum):
+            return self.convert(value.value)
+        if isinstance(value, date | time):
+            return value.isoformat()
+        if isinstance(value, timedelta):
+            return value.total_seconds()
+        if isinstance(value, Decimal | UUID | PurePath):
+            return str(value)
+        if isinstance(value, bytes | bytearray) and self.takes_bytes:
+            return base64.b64encode(value).decode()
+        kind = type(value)
+        if is_model(kind):
+            return dumped(value, self.is_sparse)
+        if dataclasses.is_dataclass(kind):
+            return {each.name: self._part(getattr(value, each.name), each.name) for each in dataclasses.fields(kind)}
+        if hasattr(kind, 'tolist') and hasattr(kind, 'dtype'):
+            # By itself, `tolist` makes a time with nanoseconds an integer.
+            has_times = getattr(value.dtype, 'kind', None) == 'M'
+            return self.convert((value.astype(str) if has_times else value).tolist())
+        raise Misfit(f'is not JSON: it has the type {kind.__name__}; {_ADVICE}')
+
+    def _part(self, value: object, step: str | list[object]) -> Any:
+        try:
+            return self.convert(value)
+        except Misfit as misfit:
+            misfit.inside(step)
+            raise
+
+    def _key(self, key: object) -> Any:
+        """A key becomes text, so an integer may have any size."""
+        converted = key if isinstance(key, int) else self.convert(key)
+        if isinstance(converted, list | dict):
+            raise Misfit(f'is not JSON: it has the key {reprlib.repr(key)}; use text or numbers as keys')
+        return converted

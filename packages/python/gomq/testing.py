@@ -8,12 +8,15 @@ from typing import TYPE_CHECKING, Any
 
 from ._annotations import restored
 from ._capture import Capture, FakeBroker
+from ._handle import JobStatus
 from ._job import Handlers
 from ._memory import Enqueued, Memory
 from ._program import Around, Program
 from ._recorder import Child, JobFields, Recorder, Run
+from ._results import NoResult
 from ._stand_in import current_stand_in, standing_in
 from ._task import Task
+from ._values import snapshot
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -46,7 +49,7 @@ def run(
     around: Around | None = None,
     **fields: Unpack[JobFields],
 ) -> Run:
-    """Runs one attempt of a job. Raises what the handler raises, and InvalidValueError if its result is not JSON.
+    """Runs one attempt of a job. Raises what the handler raises.
 
     An async handler gets a new event loop. The broker's limits, such as the size of a checkpoint, are not checked. What
     the handler enqueues is kept as by `capture`.
@@ -82,11 +85,17 @@ def _attempt_of(
 ) -> tuple[Program, Recorder]:
     if isinstance(handler, Task):
         fields = {'queue': handler.queue.name, 'kind': handler.kind, **fields}
-        handler = handler._handler()
-    return Program(handler, around), Recorder(value, results, fields)
+        handler, value = handler._handler(), snapshot(value, 'the value', takes_bytes=True)
+    return Program(handler, around), Recorder(value, [_child_of(*each) for each in enumerate(results)], fields)
+
+
+def _child_of(index: int, result: object) -> dict[str, Any]:
+    """The result stays as it is, because the task of a real child would restore it."""
+    is_status = isinstance(result, JobStatus)
+    return vars(result if is_status else JobStatus(f'child-{index}', 'done', 1, None, result, None, None))
 
 
 def _typed(handler: object, run: Run) -> Run:
-    if isinstance(handler, Task) and run.outcome == 'done':
+    if isinstance(handler, Task) and run.outcome == 'done' and not isinstance(vars(run)['result'], NoResult):
         run.result = restored(run.result, handler._arguments.result_hint, 'the result')
     return run

@@ -14,7 +14,8 @@ from typing import Annotated, Any, Generic, Literal, NamedTuple, NewType, TypedD
 from uuid import UUID, uuid4
 
 import gomq
-from gomq._annotations import checked_snapshot, restored
+from gomq._annotations import restored
+from gomq._arrival import checked_snapshot
 from gomq._hints import hint_of
 
 if typing.TYPE_CHECKING:
@@ -87,7 +88,7 @@ class Span(Row):
 
 
 def arriving(value, hint):
-    return restored(checked_snapshot(value, hint, 'x'), hint, 'x')
+    return restored(checked_snapshot(value, hint, 'x', ''), hint, 'x')
 
 
 class AnnotationsTest(unittest.TestCase):
@@ -118,13 +119,15 @@ class AnnotationsTest(unittest.TestCase):
                 self.assertEqual(repr(arriving(value, hint)), repr(value))
 
     def test_it_takes_what_javascript_writes(self):
-        hint = tuple[datetime, float, Decimal, Decimal | float]
-        values = restored(['2027-03-01T12:00:00.000Z', 1, 9.9, 2], hint, 'x')
-        self.assertEqual(repr(values), repr((NOON, 1.0, Decimal('9.9'), 2.0)))
+        hint = tuple[datetime, float, Decimal, Decimal | float, bytes, int, int]
+        values = restored(['2027-03-01T12:00:00.000Z', 1, 9.9, 2, '/wA=', 2.0, 1.234e20], hint, 'x')
+        self.assertEqual(repr(values), repr((NOON, 1.0, Decimal('9.9'), 2.0, b'\xff\0', 2, 1234 * 10**17)))
 
     def test_the_error_names_the_part_that_does_not_fit(self):
         for value, hint, message in [
             ('7', int, "x is '7'; expected int"),
+            (1.5, int, 'x is 1.5; expected int'),
+            ('a b!', bytes, "x is 'a b!'; expected bytes"),
             (True, int, 'x is True; expected int'),
             (1, bool, 'x is 1; expected bool'),
             (True, Literal[1], 'x is True; expected Literal[1]'),
@@ -145,7 +148,9 @@ class AnnotationsTest(unittest.TestCase):
             self.assertIn(message, str(raised.exception))
 
     def test_a_value_that_would_arrive_as_another_class_is_refused(self):
-        with self.assertRaisesRegex(gomq.InvalidValueError, 'in x, RushOrder would arrive as Order'):
+        with self.assertRaisesRegex(
+            gomq.InvalidValueError, r"x\['a'\]\[0\].parent has the type RushOrder, and would arrive as Order"
+        ):
             arriving({'a': [Order(DAY, parent=RushOrder(DAY))]}, dict[str, list[Order]])
 
     def test_a_recursive_union_takes_no_exponential_time(self):
@@ -167,6 +172,13 @@ class AnnotationsTest(unittest.TestCase):
         results = [gomq.testing.run(each, Order(DAY)).result for each in (bill, bill_async, unknown)]
         self.assertEqual(results, [2027, 2027, '2027-03-01'])
         self.assertRaisesRegex(gomq.InvalidValueError, 'job.value.due is 1', gomq.testing.run, bill, {'due': 1})
+
+    def test_a_payload_of_text_is_not_taken_for_bytes(self):
+        def scan(job: gomq.Job[bytes]):
+            return len(job.value)
+
+        self.assertEqual(gomq.testing.run(scan, b'abcd').result, 4)
+        self.assertRaisesRegex(gomq.InvalidValueError, 'expected bytes', gomq.testing.run, scan, 'abcd')
 
     @unittest.skipUnless(hasattr(typing, 'TypeAliasType'), 'needs Python 3.12')
     def test_the_syntax_of_newer_pythons(self):
@@ -214,9 +226,8 @@ class PydanticTest(unittest.TestCase):
         cash = create_model('Cash', cents=(int, 0))
         sent = card()
         sent.tags.append('a')
-        self.assertEqual(checked_snapshot(sent, card, 'x'), {'type': 'card', 'id': str(sent.id), 'tags': ['a']})
-        for hint in (Any, dict[str, int], card | cash):
-            self.assertEqual(checked_snapshot(cash(), hint, 'x'), {'cents': 0})
+        self.assertEqual(checked_snapshot(sent, card, 'x', ''), {'type': 'card', 'id': str(sent.id), 'tags': ['a']})
+        self.assertEqual(checked_snapshot(cash(), card | cash, 'x', ''), {'cents': 0})
 
     def test_dataclasses_of_pydantic_and_models_of_its_first_version(self):
         import pydantic.v1

@@ -153,13 +153,13 @@ class CaptureTest(unittest.TestCase):
                 self.assertEqual([each.result for each in run()], [None, 'ONE', 'TWO', 'ONE TWO', 'INDEX'])
                 self.assertEqual((job.result(), run()), ('ONE TWO', []))
 
-    def test_a_parent_reads_the_typed_result_of_a_child_through_its_task(self):
+    def test_a_parent_reads_the_typed_result_of_a_child(self):
         def gather(job):
             return [repr([child.result, price.job(child.id).result()]) for child in job.results()]
 
         with capture({'books': {'gather': gather}}):
             job = books.add(None, kind='gather', after=[price.enqueue()])
-            self.assertEqual(job.result(), ["['9.90', Decimal('9.90')]"])
+            self.assertEqual(job.result(), ["[Decimal('9.90'), Decimal('9.90')]"])
 
     def test_a_wait_runs_only_what_its_job_needs(self):
         with capture():

@@ -36,10 +36,20 @@ class SourceTest(unittest.TestCase):
         self.source = Source(mock.Mock(request=self.request), 'scans', {}, mock.Mock(handlers={None: print}))
         self.source.program.handler_of.return_value = print
 
-    def request(self, _method, _path, body, **_):
+    def request(self, _method, _path, body, **options):
+        self.options = options
         self.now += self.round_trip
         self.asked.append(json.loads(body))
         return self.answer
+
+    def test_a_closing_worker_still_asks_for_a_lost_answer_unless_no_broker_has_ever_answered(self):
+        self.answer, gave_up = {'items': []}, []
+        with mock.patch('time.monotonic', lambda: self.now):
+            for seconds in (0, 5, 6):
+                self.source.take(1, 0, True, lambda: True)
+                self.now += seconds
+                gave_up.append(self.options['gives_up']())
+        self.assertEqual((gave_up, self.options['is_change']), ([True, False, True], True))
 
     def take(self):
         with mock.patch('time.monotonic', lambda: self.now):

@@ -121,14 +121,15 @@ class TaskTest(unittest.TestCase):
         ]:
             self.assertRaisesRegex(gomq.InvalidValueError, message, gomq.testing.run, doubling, value)
 
-    def test_a_result_that_would_arrive_as_an_unrelated_class_fails_its_job(self):
+    def test_a_result_that_would_arrive_as_another_class_is_not_stored(self):
         def choose(index: int) -> Order | Offer:
             return [Offer(Decimal(1)), RushOrder(Decimal(1)), []][index]
 
         task = client.queue('choices').task(choose)
         with capture():
-            self.assertRaisesRegex(gomq.InvalidValueError, 'Offer would arrive as Order', task.enqueue(0).result)
-            self.assertEqual(task.enqueue(1).result(), Order(Decimal(1)))
+            for index, name in enumerate(['Offer', 'RushOrder']):
+                job = task.enqueue(index)
+                self.assertRaisesRegex(gomq.InvalidValueError, f'is done, but .* {name}, and would arrive', job.result)
             job = task.enqueue(2)
             self.assertRaisesRegex(gomq.InvalidValueError, 'the result is a list', job.result)
             self.assertEqual(job.status().state, 'done')

@@ -54,7 +54,6 @@ class RunTest(unittest.TestCase):
 
     def test_errors_reach_the_test(self):
         self.assertRaises(KeyError, gomq.testing.run, ocr, {})
-        self.assertRaises(gomq.InvalidValueError, gomq.testing.run, lambda job: object())
         self.assertRaisesRegex(TypeError, 'did you mean attempt', gomq.testing.run, ocr, atempt=1)
 
     def test_an_async_handler_may_have_an_async_around(self):

@@ -46,7 +46,10 @@ class ValuesTest(unittest.TestCase):
         loop = [date.min]
         loop.append(loop)
         for value in [object(), Order, [b'x'], [memoryview(b'x')], {(1, 2): 3}, [date.min, float('nan')], loop]:
-            with self.subTest(type(value)), self.assertRaisesRegex(gomq.InvalidValueError, 'the value is not JSON'):
+            with (
+                self.subTest(type(value)),
+                self.assertRaisesRegex(gomq.InvalidValueError, r'the value(\[\d\])? is not JSON'),
+            ):
                 sent(value)
 
     @unittest.skipUnless(importlib.util.find_spec('numpy'), 'needs numpy')

@@ -48,6 +48,33 @@ test('Node.js enqueues Python tasks, and Python enqueues a kind of Node.js in th
   expect(await wrong.status()).toMatchObject({ state: 'dead', attempt: 1 })
 })
 
+const CHORD_WORKER = `import os, gomq
+from datetime import timedelta
+from decimal import Decimal
+
+client = gomq.connect(os.environ['URL'])
+offers, orders = client.queue('offers'), client.queue('orders')
+
+@offers.task(attempt_timeout_ms=timedelta(minutes=1))
+def quote(price: bytes) -> Decimal:
+    return Decimal(price.decode())
+
+@orders.task(takes_job=True)
+def cheapest(job: gomq.Job) -> Decimal:
+    return min(child.result for child in job.results())
+
+if __name__ == '__main__':
+    gomq.work(offers, orders)
+`
+
+test("a parent gets each child's result as the child's task declares it, and a Buffer arrives as bytes", async () => {
+  startPythonFile(CHORD_WORKER, { URL: broker.httpUrl })
+  await using mq = await connect(broker.url)
+  const prices = ['100.00', '9.90'].map((price) => ({ kind: 'quote', value: { price: Buffer.from(price) } }))
+  const after = await mq.queue('offers').addAll(prices)
+  expect(await (await mq.queue('orders').add({}, { kind: 'cheapest', after })).result()).toBe('9.90')
+})
+
 const LIMITED_WORKER = `import os, time, gomq
 
 bills = gomq.connect(os.environ['URL']).queue('bills', retry={'delays_ms': [1]})

@@ -70,59 +70,47 @@ program('the callback of a chord does not run after a part has failed, and its c
   expect(worker).toEqual([])
 })
 
-program(
-  'a Python handler that returns the object of a library is done',
-  { knownFault: { reason: 'a result that is not JSON kills its job', shows: '{ done: +0, dead: 1 }' } },
-  async (stage) => {
-    const { worker } = await runPython(stage, {
-      tasks: `
+program('a Python handler that returns the object of a library is done', async (stage) => {
+  const { worker } = await runPython(stage, {
+    tasks: `
         class Response: pass
 
         def notify(job):
             print('sent')
             return Response()`,
-      work: 'shop.work(notify)',
-      caller: `
+    work: 'shop.work(notify)',
+    caller: `
         import time
         job = shop.add({'order': 7})
         while job.status().state not in ('done', 'dead'): time.sleep(0.05)`,
-    })
-    expect(worker).toEqual(['sent'])
-    expect(await endings(stage.queue('shop'))).toEqual({ done: 1, dead: 0 })
-  },
-)
+  })
+  expect(worker).toEqual(['sent'])
+  expect(await endings(stage.queue('shop'))).toEqual({ done: 1, dead: 0 })
+})
 
-program(
-  'a Decimal for a task without annotations arrives as one, or is refused',
-  { knownFault: { reason: 'without an annotation, a Decimal arrives as text', shows: '2525' } },
-  async (stage) => {
-    const { caller } = await runPython(stage, {
-      tasks: `
+program('a Decimal for a task without annotations arrives as one, or is refused', async (stage) => {
+  const { caller } = await runPython(stage, {
+    tasks: `
         @shop.task
         def total(price, count): return str(price * count)`,
-      caller: `
+    caller: `
         from decimal import Decimal
         try: job = total.enqueue(Decimal(25), 2)
         except (TypeError, ValueError): print('refused')
         else: print(job.result())`,
-    })
-    expect(caller[0]).toBeOneOf(['50', 'refused'])
-  },
-)
+  })
+  expect(caller[0]).toBeOneOf(['50', 'refused'])
+})
 
-program(
-  'a schedule of Celery beat with a timedelta of an hour runs every hour',
-  { knownFault: { reason: 'the seconds of a timedelta count as milliseconds', shows: 'expected 3600 to be' } },
-  async (stage) => {
-    await runPython(stage, {
-      tasks: `
+program('a schedule of Celery beat with a timedelta of an hour runs every hour', async (stage) => {
+  await runPython(stage, {
+    tasks: `
         @shop.task
         def clean(): pass`,
-      caller: `
+    caller: `
         from datetime import timedelta
         clean.schedule('hourly', {'every_ms': timedelta(hours=1)})`,
-    })
-    const [schedule] = await stage.queue('shop').schedules.list()
-    expect(schedule?.settings.everyMs).toBe(3_600_000)
-  },
-)
+  })
+  const [schedule] = await stage.queue('shop').schedules.list()
+  expect(schedule?.settings.everyMs).toBe(3_600_000)
+})

@@ -27,10 +27,10 @@ test.for([
     "job.fail('no such user')": '1 None JobDeadError: no such user',
     "job.nack(reason='busy')": '2 None JobDeadError: busy',
     'os._exit(3)': "2 None JobDeadError: the handler's process exited with code 3",
-    'object()': '1 None JobDeadError: .*not JSON.*',
-    "'x' * 120_000": '1 None JobDeadError: .*bytes.*',
   }
   await resultOf(queue, 'job.attempt > 1 or decline()')
+  for (const code of ['object()', 'float("nan")', "'x' * 120_000"])
+    await expect(resultOf(queue, code)).rejects.toThrow('is done, but has no result')
   const lines: unknown[] = []
   for (const [code, line] of Object.entries(deaths)) {
     const { id } = await queue.add(code)
@@ -43,6 +43,7 @@ test.for([
   await expect(cancelled.result()).rejects.toMatchObject({ code: 'JOB_CANCELLED' })
   worker.kill('SIGTERM')
   expect([await worker.exitCode, worker.stdout.trimEnd().split('\n').length]).toEqual([0, lines.length + 1])
+  expect(worker.stderr.match(/is done, but has no result/g)).toHaveLength(1)
 })
 
 test('a closing worker waits for on_dead, whose own error is logged', async () => {

@@ -212,8 +212,8 @@ test('no job is done that has not run, and one whose result is no JSON says so',
   const odd = ['object()', "float('nan')", '3 ** 80', "'x' * 5_000_000", "'x' * 20_000_000"]
   const jobs = await queue.addAll([...odd, "'fine'"].map((value) => ({ value })))
   expect(await jobs.pop()!.result()).toBe('fine')
-  for (const job of jobs) await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
-  for (const job of jobs) expect(await job.status()).toMatchObject({ attempt: 1 })
+  for (const job of jobs) await expect(job.result()).rejects.toThrow('is done, but has no result')
+  for (const job of jobs) expect(await job.status()).toMatchObject({ state: 'done', attempt: 1 })
   expect(await resultOf(queue, 'chr(0x44f) * 1_100_000')).toHaveLength(1_100_000)
 })
 
@@ -358,7 +358,7 @@ if __name__ == '__main__': queue.work(run)`)
   expect(await resultOf(queue, Uint8Array.of(255, 0))).toBe(String.raw`b'\xff\x00'`)
   const lines = await run(`job = queue.add({'id': ${id}})
 print([item.value for item in job.output()], job.result())
-for value in (b'text', '\\ufeff'.encode(), '7', 'é', None, [1.5]): print(queue.add(value).result())`)
+for value in (b'text', '\\ufeff'.encode(), '7', 'é', None, [1.5], 1.0, [{'42': 2.0, '7': 2}]): print(queue.add(value).result())`)
   expect(lines).toEqual([
     `[${id}] [${id + 1n}, '${id}']`,
     "b'text'",
@@ -367,6 +367,8 @@ for value in (b'text', '\\ufeff'.encode(), '7', 'é', None, [1.5]): print(queue.
     "'é'",
     'None',
     '[1.5]',
+    '1.0',
+    "[{'42': 2.0, '7': 2}]",
   ])
 })
 
@@ -513,16 +515,18 @@ test('results has all children, also beyond a page', async () => {
   expect(results).toEqual([...Array(501).keys()])
 })
 
-test('a parent that reads only the result of a child gets an error if an earlier release has dropped it', async () => {
-  const { run } = await scene()
-  const lines = await run(`from gomq._children import children_of
-lost = {'id': 'a', 'state': 'done', 'attempt': 1, 'progress': None, 'result': None, 'error': 'no room'}
-for code in ('DISK_FULL', 'INVALID_ARGUMENT'): attempt(lambda: [child.result for child in children_of([{**lost, 'code': code}])])
-attempt(lambda: [(child.result, child.error) for child in children_of([{**lost, 'code': 'DISK_FULL'}])])`)
-  expect(lines).toEqual([
-    'GomqError DISK_FULL job a is done, but has no result: no room',
-    'GomqError INVALID_ARGUMENT job a is done, but has no result: no room',
-    "[(None, 'no room')]",
+test('a parent that reads the result of a child that could not be stored is dead at once', async () => {
+  const { queue, work, run } = await scene()
+  await queue.set({ maxAttempts: 3 })
+  work()
+  const child = await queue.add('object()')
+  const add = (field: string) => queue.add(`[child.${field} for child in job.results()]`, { after: [child] })
+  const reader = await add('result')
+  await expect(reader.result()).rejects.toThrow(`job ${child.id} is done, but has no result: the result is not JSON`)
+  expect(await reader.status()).toMatchObject({ state: 'dead', attempt: 1 })
+  expect(await (await add('state')).result()).toEqual(['done'])
+  expect(await run(`attempt(queue.job('${child.id}').result)`)).toEqual([
+    expect.stringMatching(/^InvalidValueError INVALID_ARGUMENT job \w+ is done, but has no result/),
   ])
 })
 

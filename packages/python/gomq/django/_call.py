@@ -11,6 +11,7 @@ from typing import Any
 
 from django.conf import settings
 
+from .._results import NoResult
 from ._framework import HAS_METADATA, Status, base
 
 _TIME = int | float | None
@@ -57,10 +58,22 @@ class Call:
         return new_result(task, backend, dataclasses.replace(self, id=self.id or job_id))
 
 
+class _TaskResult(base.TaskResult):  # type: ignore[name-defined]
+    """A task whose result could not be stored is successful, and its `return_value` raises the reason."""
+
+    __slots__ = ()
+
+    @property
+    def return_value(self) -> Any:
+        if isinstance(value := super().return_value, NoResult):
+            raise value.error
+        return value
+
+
 def new_result(task: Any, backend: str, call: Call) -> Any:
     """A `TaskResult` with copies of the arguments. Raises TypeError or ValueError unless they are JSON."""
     metadata: Mapping[str, object] = {'metadata': {}} if HAS_METADATA else {}
-    return base.TaskResult(
+    return _TaskResult(
         task=task,
         id=call.id,
         status=Status.READY,

@@ -11,8 +11,10 @@ from typing import Any
 from asgiref.sync import sync_to_async
 from django.utils import timezone
 
+from .._errors import InvalidValueError
 from .._job import AsyncJob, BaseJob, Job
 from .._program import is_async
+from .._results import NoResult
 from ._call import Call, update
 from ._declared import declared_task, declared_tasks
 from ._framework import SUCCESSFUL, Status, base, normalize_json, signals
@@ -39,7 +41,7 @@ class _Handler(_Target):
         attempt = _Attempt(self, job)
         attempt.start()
         try:
-            value = attempt.checked(attempt.call())
+            value = _normalized(attempt.call())
         except BaseException as error:
             attempt.fail(error)
             raise
@@ -54,7 +56,7 @@ class _AsyncHandler(_Target):
         attempt = _Attempt(self, job)
         await sync_to_async(attempt.start)()
         try:
-            value = attempt.checked(await attempt.call())
+            value = _normalized(await attempt.call())
         except BaseException as error:
             await sync_to_async(attempt.fail)(error)
             raise
@@ -87,15 +89,6 @@ class _Attempt:
         context = [base.TaskContext(task_result=self._result)] if task.takes_context else []
         return task.func(*context, *self._result.args, **self._result.kwargs)
 
-    def checked(self, value: object) -> object:
-        """Another attempt would repeat the task's work, and return the same kind of value."""
-        try:
-            return normalize_json(value)
-        except (TypeError, ValueError) as error:
-            self._is_last = True
-            self._job.fail(f'{type(error).__name__}: the result is not JSON: {error}')
-            raise
-
     def succeed(self, value: object) -> None:
         self._finish(status=SUCCESSFUL, finished_at=timezone.now(), _return_value=value)
 
@@ -111,3 +104,10 @@ class _Attempt:
     def _finish(self, **fields: object) -> None:
         update(self._result, **fields)
         signals.task_finished.send_robust(self._sender, task_result=self._result)
+
+
+def _normalized(value: object) -> object:
+    try:
+        return normalize_json(value)
+    except (TypeError, ValueError, RecursionError) as error:
+        return NoResult(InvalidValueError(f'the result is not JSON: {error}', 'INVALID_ARGUMENT'))

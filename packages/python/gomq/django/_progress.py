@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
+from .._results import result_in
 from ._call import time_of, update
 from ._framework import SUCCESSFUL, Status, base
 
@@ -35,7 +36,7 @@ def apply_progress(result: Any, job: Mapping[str, Any]) -> None:
         last_attempted_at=_time_of_ms(max(starts, default=None)),
         worker_ids=[workers.get(attempt, '') for attempt in range(1, job['attempt'] + 1)],
         errors=errors,
-        _return_value=job['result'],
+        _return_value=result_in(job),
     )
     if result.is_finished:
         update(result, finished_at=_time_of_ms(job.get('at')))

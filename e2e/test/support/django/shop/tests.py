@@ -80,10 +80,11 @@ class Running(TestCase):
             self.assertRegex(result.errors[1].traceback, r'(?s)^Traceback.*in decline\n.*Declined: attempt 2\n$')
             self.assertEqual(signals_of(result)[-1], ['finished', 'FAILED', 'shop.tasks.Declined'])
 
-    def test_a_result_that_is_not_json_is_not_computed_again(self):
+    def test_a_task_whose_result_is_not_json_is_successful_and_its_reader_gets_the_error(self):
         result = finished(tasks.return_a_set.enqueue())
-        self.assertEqual((result.status, result.attempts, result.errors[0].exception_class), ('FAILED', 1, TypeError))
-        self.assertEqual(signals_of(result)[-1], ['finished', 'FAILED', 'builtins.TypeError'])
+        self.assertEqual((result.status, result.attempts, result.errors), (SUCCESSFUL, 1, []))
+        self.assertRaisesRegex(gomq.InvalidValueError, 'the result is not JSON', lambda: result.return_value)
+        self.assertEqual(signals_of(result)[-1][:2], ['finished', SUCCESSFUL])
 
     def test_async_jobs_do_not_share_a_thread(self):
         results = [tasks.meet.enqueue() for _ in range(2)]
