@@ -14,7 +14,6 @@ interface Parent {
   hasErasedChild: boolean
   /** Whether its death has committed. */
   isDead: boolean
-  /** Whether it waits, and none of its children goes on without an operator. */
   isStalled: boolean
   /** The index of the child that was last seen open. */
   place: number
@@ -152,6 +151,11 @@ export class JobParents {
     return this.willFail(job) && !this.waits(job)
   }
 
+  /** Whether an open job waits, and none of its children goes on without an operator. */
+  isStalled(rowId: number): boolean {
+    return this.#parents.get(rowId)?.isStalled === true
+  }
+
   hasDroppedChildren(parent: number): boolean {
     return this.#parents.get(parent)?.wait.after.at(-1) === DROPPED_CHILDREN
   }
@@ -190,7 +194,7 @@ export class JobParents {
   }
 
   #hasMovingChild(parent: Parent, hasEnded: (child: number) => boolean): boolean {
-    return hasChild(parent, (child) => !hasEnded(child) && !this.#parents.get(child)?.isStalled)
+    return hasChild(parent, (child) => !hasEnded(child) && !this.isStalled(child))
   }
 
   /** Lets {@link review} call `free` when a parent that {@link waits} no longer does. */

@@ -2,7 +2,7 @@ import type { JobState } from '@gomq/protocol'
 import { maySeeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { JobTable } from '../../job-table/job-table.js'
-import { isOpen, type Job } from '../../state/jobs/job.js'
+import { hasFailed, isOpen, type Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 
 /** What a change does to the jobs of one group in one state. */
@@ -16,17 +16,21 @@ export interface JobConsequence {
   count: number
 }
 
-const PARENT_REASONS = {
-  queued: 'no child is left to wait for',
-  failed: 'a child will not finish',
-  stopped: 'a child will not finish',
+const PARENT_FATES = {
+  queued: { fate: 'queued', reason: 'no child is left to wait for' },
+  failed: { fate: 'failed', reason: 'a child will not finish' },
+  stopped: { fate: 'stopped', reason: 'a child will not finish' },
+  failing: { fate: 'stopped', reason: 'it fails when its other children have finished' },
 } as const
 
 interface Parent {
   readonly job: JobRow
   /** The children for which it still waits. */
-  left: number
-  fate?: keyof typeof PARENT_REASONS
+  readonly awaited: Set<number>
+  /** Those of them that go on without an operator. */
+  readonly moving: Set<number>
+  willFail: boolean
+  fate?: keyof typeof PARENT_FATES
 }
 
 /**
@@ -61,7 +65,8 @@ export class JobEffect {
   get consequences(): JobConsequence[] {
     const counts = new Map([...this.#counts].map(([name, each]) => [name, { ...each }]))
     for (const [rowId, { job, fate }] of this.#parents)
-      if (fate !== undefined && !this.#chosen.has(rowId)) addTo(counts, this.#of(job, fate, PARENT_REASONS[fate]))
+      if (fate !== undefined && !this.#chosen.has(rowId))
+        addTo(counts, this.#of(job, PARENT_FATES[fate].fate, PARENT_FATES[fate].reason))
     return [...counts.values()]
   }
 
@@ -75,18 +80,19 @@ export class JobEffect {
    */
   end(jobs: JobTable, job: Job, isForgotten = false): void {
     if (job.wait !== undefined) this.#chosen.add(job.rowId)
-    const ending = [job]
-    for (const child of ending) {
+    const resting = [{ child: job, hasEnded: true }]
+    for (const { child, hasEnded } of resting) {
       if (!jobs.parents.isHeld(child.rowId) || this.#ended.has(child.rowId)) continue
-      this.#ended.add(child.rowId)
+      if (hasEnded) this.#ended.add(child.rowId)
       for (const rowId of jobs.parents.parentsOf(child.rowId)) {
         const parent = this.#parentAt(jobs, rowId)
-        if (parent === undefined || parent.fate === 'failed' || !isAwaited(parent.job, child)) continue
-        const { onChildFailure } = parent.job.wait!
-        if (onChildFailure === undefined || (isForgotten && child === job)) {
-          if (--parent.left === 0) parent.fate = 'queued'
-        } else if (isOpen(child)) parent.fate = onChildFailure === 'fail' ? 'failed' : 'stopped'
-        if (parent.fate === 'failed') ending.push(parent.job)
+        if (parent === undefined || parent.fate === 'failed' || !parent.awaited.has(child.rowId)) continue
+        const hasStopped = parent.moving.delete(child.rowId) && parent.moving.size === 0
+        if (hasEnded) noteEnd(parent, child, isForgotten && child === job)
+        if (parent.willFail && parent.moving.size === 0) {
+          parent.fate = 'failed'
+          resting.push({ child: parent.job, hasEnded: true })
+        } else if (hasStopped && parent.awaited.size > 0) resting.push({ child: parent.job, hasEnded: false })
       }
     }
   }
@@ -96,8 +102,12 @@ export class JobEffect {
     const known = this.#parents.get(rowId)
     const job = known?.job ?? jobs.get(rowId)
     if (known !== undefined || job?.state !== 'blocked') return known
-    const awaited = [...new Set(job.wait!.after)].filter((child) => isAwaited(job, jobs.get(child)))
-    const parent = { job, left: awaited.length }
+    const { after, onChildFailure } = job.wait!
+    const children = after.flatMap((child) => jobs.get(child) ?? [])
+    const rowIdsOf = (isWanted: (child: Job) => boolean) => new Set(children.filter(isWanted).map((each) => each.rowId))
+    const awaited = rowIdsOf((child) => isOpen(child) || (onChildFailure !== undefined && hasFailed(child)))
+    const moving = rowIdsOf((child) => isOpen(child) && !jobs.parents.isStalled(child.rowId))
+    const parent = { job, awaited, moving, willFail: jobs.parents.willFail(job) }
     this.#parents.set(rowId, parent)
     return parent
   }
@@ -109,8 +119,15 @@ export class JobEffect {
   }
 }
 
-function isAwaited({ wait }: Job, child: Job | undefined): boolean {
-  return wait!.onChildFailure === undefined ? isOpen(child) : child !== undefined && child.stage !== 'done'
+function noteEnd(parent: Parent, child: Job, isForgotten: boolean): void {
+  const { onChildFailure } = parent.job.wait!
+  if (onChildFailure === undefined || isForgotten) {
+    parent.awaited.delete(child.rowId)
+    if (parent.awaited.size === 0) parent.fate = 'queued'
+  } else if (isOpen(child)) {
+    parent.willFail ||= onChildFailure === 'fail'
+    parent.fate = parent.willFail ? 'failing' : 'stopped'
+  }
 }
 
 function addTo(counts: Map<string, JobConsequence>, added: JobConsequence): void {

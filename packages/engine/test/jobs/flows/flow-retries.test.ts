@@ -90,6 +90,22 @@ test.each([
   expect([retryAll(bench, group, false), countOf(bench, 'dead')]).toEqual([expected, 0])
 })
 
+test('the dry run of a cancellation says whether a parent fails now, or after its other children', () => {
+  const bench = new QueueBench()
+  bench.add(page(1), page(2), page(3, { after: [1, 2], onChildFailure: 'wait' }), queueJob(4, failing(1, 3)))
+  const fateAfter = (...numbers: number[]) => {
+    const effect = new JobEffect(OPERATOR, true)
+    const change = { ...ALL_JOBS, action: 'cancel', ids: numbers.map(idOf), effect } as const
+    bench.ask(({ jobCommands }, reply) => jobCommands.changeAll(OPERATOR, PAGES, change, reply))
+    return effect.consequences.flatMap(({ group, fate, reason }) => (group === QUEUE ? `${fate}: ${reason}` : []))
+  }
+  expect([fateAfter(1), fateAfter(2), fateAfter(1, 2)]).toEqual([
+    ['stopped: it fails when its other children have finished'],
+    [],
+    ['failed: a child will not finish'],
+  ])
+})
+
 describe('a retry is refused as a whole', () => {
   const refusal = (code: string, text: string) => [{ code, message: expect.stringContaining(text) }]
 
