@@ -1,6 +1,12 @@
 import { createHash, randomUUID } from 'node:crypto'
 import type { JobOptions, Message, PublishOptions } from '@gomq/client'
-import { type jobRequest, type PublishEncoder, recordOriginKey } from '@gomq/client/internal'
+import {
+  type jobRequest,
+  type PublishEncoder,
+  recordOriginKey,
+  type WithoutTemporal,
+  withoutTemporal,
+} from '@gomq/client/internal'
 import {
   DEDUPE_ID_LENGTH_MAX,
   GomqError,
@@ -30,7 +36,7 @@ export interface Sending {
   readonly topic: string
   /** Encoded. The headers say how. */
   readonly value: string | Uint8Array
-  readonly options: PublishOptions & JobOptions
+  readonly options: WithoutTemporal<PublishOptions & JobOptions>
   readonly job: { readonly group: string; readonly id: string } | null
   /** The settings with which the job makes its queue. Missing if the program names none. */
   readonly settings?: GroupSettingsPart
@@ -115,11 +121,8 @@ const KEPT = ['qos', 'retain', 'ttlMs', 'dedupeId', 'dedupeMs', 'replace', 'maxW
  *
  * @param added  the headers of hooks
  */
-export function sendingOf(
-  encoder: PublishEncoder,
-  { topic, value, options: given, job }: Outgoing,
-  added: Headers,
-): Sending {
+export function sendingOf(encoder: PublishEncoder, { topic, value, options, job }: Outgoing, added: Headers): Sending {
+  const given = withoutTemporal(options)
   if (given.qos === 0)
     throw new GomqError('INVALID_ARGUMENT', 'a message of the outbox must be stored; publish it with QoS 1 or 2')
   const { dedupeId } = given

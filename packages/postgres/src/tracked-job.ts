@@ -8,7 +8,14 @@ import type {
   NodeResponse,
   ServeOutputOptions,
 } from '@gomq/client'
-import { fenceOf, type OutputReader, openOutputOf, outputItems, serveOutput } from '@gomq/client/internal'
+import {
+  fenceOf,
+  type OutputReader,
+  openOutputOf,
+  outputItems,
+  serveOutput,
+  withoutTemporal,
+} from '@gomq/client/internal'
 import { GomqError, OUTPUT_START } from '@gomq/protocol'
 import { type Run, sql } from './database/statement.js'
 import type { Tables } from './database/tables.js'
@@ -211,7 +218,8 @@ interface Wait extends JobWaitOptions {
 }
 
 /** @throws GomqError INVALID_ARGUMENT */
-function waitOf(call: string, { timeoutMs, signal }: JobWaitOptions): Wait {
+function waitOf(call: string, given: JobWaitOptions): Wait {
+  const { timeoutMs, signal } = withoutTemporal(given)
   if (timeoutMs != null && !(timeoutMs > 0))
     throw new GomqError('INVALID_ARGUMENT', `timeoutMs is ${timeoutMs}; expected milliseconds above 0, or Infinity`)
   const endMs = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY)

@@ -1,5 +1,6 @@
 import { appendFileSync, closeSync, openSync, readSync } from 'node:fs'
 import type { PublishOptions, WorkerOptions } from '@gomq/client'
+import type { WithoutTemporal } from '@gomq/client/internal'
 
 /** What a handler does at the end of its work. */
 export type Act =
@@ -30,13 +31,13 @@ export interface Job {
   /** Whether the handler waits until the test lets the job go on. */
   readonly isHeld: boolean
   /** The options with which the job is published. */
-  readonly published?: Pick<PublishOptions, 'delayMs' | 'dedupeId' | 'replace'>
+  readonly published?: Pick<WithoutTemporal<PublishOptions>, 'delayMs' | 'dedupeId' | 'replace'>
 }
 
 /** All settings of a group but its topics and their priorities. */
 export type Settings = Required<
   Pick<
-    WorkerOptions,
+    WithoutTemporal<WorkerOptions>,
     | 'ackTimeoutMs'
     | 'maxAttempts'
     | 'retry'

@@ -41,6 +41,7 @@ import type { FencePort } from './transactions/fence.js'
 import { logViewOf, withViewer } from './transactions/log-view.js'
 import type { Transaction } from './transactions/transaction.js'
 import { Transactor } from './transactions/transactor.js'
+import type { Arrived } from './typed/arrived.js'
 import { PublishOrder } from './typed/publish-order.js'
 import type { SchemaInput, SchemaOutput, StandardSchema } from './typed/standard-schema.js'
 import { TypedTopic, type TypedTopicOptions, type TypedTopicPort } from './typed/typed-topic.js'
@@ -347,7 +348,7 @@ export class GomqClient {
   queue<S extends StandardSchema, Result = unknown>(
     name: string,
     options: QueueOptions & { readonly schema: S },
-  ): Queue<SchemaOutput<S>, Result, SchemaInput<S>>
+  ): Queue<SchemaOutput<S>, Arrived<Result>, SchemaInput<S>, Result>
   // `_None` keeps `queue<Value>(name, options)`, which has one type argument, from fitting here.
   /** Returns a queue in which each kind of job has its own type or schema, and its own handler. */
   queue<K extends JobKinds, _None extends never>(
@@ -362,7 +363,10 @@ export class GomqClient {
    * @param name  such as `emails` or `shop/emails`. Permissions for a topic of this name apply to the queue
    * @throws GomqError INVALID_ARGUMENT  the name or an option is wrong; the message says what to write instead
    */
-  queue<Value = unknown, Result = unknown>(name: string, options?: QueueOptions): Queue<Value, Result>
+  queue<Value = unknown, Result = unknown>(
+    name: string,
+    options?: QueueOptions,
+  ): Queue<Arrived<Value>, Arrived<Result>, Value, Result>
   queue(name: string, options: QueueOptions = {}): unknown {
     const target = this.#schemas.note(queueTarget(name, options))
     const queue = new Queue(

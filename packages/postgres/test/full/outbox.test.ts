@@ -1,3 +1,4 @@
+/// <reference lib="esnext.temporal" />
 import type { GroupMessage } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import pg from 'pg'
@@ -18,6 +19,17 @@ test('a transaction that began earlier and commits later is not missed, and no s
   await early.query('commit')
   expect(await values()).toEqual(['late', 'early'])
   expect((await pool.query('select from pg_replication_slots')).rowCount).toBe(0)
+})
+
+test('a row stores the times and durations of Temporal as any relay reads them', async () => {
+  const { outbox, commit, relay, values } = await setUp()
+  const soon = Temporal.Duration.from({ milliseconds: 1 })
+  await commit(async (client) => {
+    await outbox.publish(client, 't/a', 'timed', { deliverAt: Temporal.Now.zonedDateTimeISO('Asia/Tokyo') })
+    await outbox.publish(client, 't/a', 'delayed', { delayMs: soon, ttlMs: soon.add({ hours: 1 }) })
+  })
+  relay()
+  await expect.poll(async () => (await values()).toSorted()).toEqual(['delayed', 'timed'])
 })
 
 test('a commit wakes the relay', async () => {

@@ -20,8 +20,8 @@ const UINT64_MAX = 2n ** 64n - 1n
 /** Options of {@link parseJson}. */
 interface JsonOptions {
   /**
-   * Whether an integer of more than 64 bits is left for `packValue` to refuse. It becomes a bigint of more than 64 bits,
-   * which may lack its last digits.
+   * Whether an integer of more than 64 bits is left for `packValue` to refuse. It becomes a bigint of more than 64
+   * bits, which may lack its last digits.
    */
   readonly allowsOverflow?: boolean
   /**

@@ -1,3 +1,4 @@
+import { isDate } from 'node:util/types'
 import {
   type AnswerOf,
   type EntryOf,
@@ -12,6 +13,7 @@ import {
 import { checkIfOptions } from '../options/extra-options.js'
 import { RETRY_RULES } from '../options/option-names.js'
 import { abortSignal, checkOptions, refuse, refuseEmptyFilters, refuseOthers } from '../options/option-rules.js'
+import { withoutTemporal } from '../options/temporal.js'
 import type { AdminTransport, CallOptions } from './admin-transport.js'
 
 /** Options of a change that can say what it would do. */
@@ -142,7 +144,7 @@ function inputOf<Name extends OperationName>(
     if (value == null || (typeof value === 'object' && isInQuery(operation, field)))
       refuse(field, value, field === 'offset' ? 'a number' : 'a value such as text')
   }
-  const { signal, ...fields } = optionsOf(options)
+  const { signal, ...fields } = withoutTemporal(optionsOf(options))
   checkOptions({ signal }, { signal: abortSignal })
   const isPaging = (field: string) => PAGING_FIELDS.includes(field) && isInQuery(operation, field)
   const known = Object.keys(operation.input).filter((field) => !(field in given || isPaging(field)))
@@ -151,7 +153,9 @@ function inputOf<Name extends OperationName>(
   const isRead = operation.method === 'GET'
   if (isRead || operation.method === 'DELETE' || 'dryRun' in operation.input)
     refuseEmptyFilters(isRead ? 'read' : 'change', fields, FILTERS)
-  // In a query, null would become text.
-  const sent = Object.entries(fields).filter(([field, value]) => !(isRead && value === null && FILTERS.includes(field)))
+  // In a query, null and dates would become text that the broker does not understand.
+  const sent = Object.entries(fields)
+    .filter(([field, value]) => !(isRead && value === null && FILTERS.includes(field)))
+    .map(([field, value]) => [field, isDate(value) && isInQuery(operation, field) ? value.getTime() : value])
   return { ...Object.fromEntries(sent), ...given } as InputOf<Name>
 }

@@ -34,6 +34,7 @@ import {
   unchecked,
 } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
+import type { Duration } from '../options/temporal.js'
 import { PublishEncoder } from '../publishing/publish-encoder.js'
 
 /**
@@ -106,20 +107,20 @@ export interface ConnectOptions {
    */
   readonly keepAliveSec?: number | undefined
   /** Milliseconds to wait for an address to answer, handshake included; 5,000 by default. */
-  readonly connectTimeoutMs?: number | undefined
+  readonly connectTimeoutMs?: Duration | undefined
   /**
    * Milliseconds for which `connect` tries again while no broker answers or none is ready. By default 0: it tries each
    * address once. With `Infinity` it tries until it connects or `signal` fires.
    */
-  readonly waitForBrokerMs?: number | undefined
+  readonly waitForBrokerMs?: Duration | undefined
   /** Milliseconds that `subscribe`, `unsubscribe` and requests may take, reconnecting included; 10,000 by default. */
-  readonly requestTimeoutMs?: number | undefined
+  readonly requestTimeoutMs?: Duration | undefined
   /**
    * Milliseconds that a publish may take, reconnecting included; 30,000 by default. The default timeout is extended
    * while a large message is being sent or received, and while the broker stores earlier messages whose key keeps
    * changing its topic. A timeout that you set is not.
    */
-  readonly publishTimeoutMs?: number | undefined
+  readonly publishTimeoutMs?: Duration | undefined
   /**
    * The size of the publish buffer: how many bytes of messages may be unacknowledged; 8,388,608 (8 MiB) by default.
    * While the buffer is full, further publishes wait.
@@ -142,7 +143,7 @@ export interface ConnectOptions {
    * addresses have failed, up to `maxMs` (5,000 by default). Each delay is shortened at random by up to half, so that
    * clients do not all reconnect at once.
    */
-  readonly reconnect?: { readonly minMs?: number | undefined; readonly maxMs?: number | undefined } | undefined
+  readonly reconnect?: { readonly minMs?: Duration | undefined; readonly maxMs?: Duration | undefined } | undefined
   /**
    * Functions that the client calls around each publish and around the work on each message, for tracing and
    * frameworks. None by default. The first hook is the outermost.

@@ -36,6 +36,7 @@ import {
   unchecked,
 } from '../options/option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPosition } from '../options/options.js'
+import type { Duration, WithDurations } from '../options/temporal.js'
 import { filterList } from '../subscribing/subscribe-request.js'
 
 /**
@@ -52,7 +53,7 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
    * 30,000 by default. `message.extend()` asks for more time. A worker keeps its messages for as long as its handler
    * runs.
    */
-  readonly ackTimeoutMs?: number
+  readonly ackTimeoutMs?: Duration
   /** How many times a message is tried before it becomes a dead letter, 1 to 1,000; 10 by default. */
   readonly maxAttempts?: number
   /**
@@ -69,7 +70,7 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
    *   half.
    * - `{ delaysMs: [1000, 60_000] }`: these delays in order. The last one is repeated.
    */
-  readonly retry?: RetryDelays
+  readonly retry?: WithDurations<RetryDelays>
   /**
    * The topic for the group's dead letters. By default `dead/` followed by the name of the group. The group gets no
    * message of this topic.
@@ -108,18 +109,18 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
    * How many messages the group delivers in any stretch of time, spread evenly: `{ count: 30, perMs: 60_000 }`. It
    * replaces `ratePerSec`, its short form. `false` removes it.
    */
-  readonly rate?: Rate | false
+  readonly rate?: WithDurations<Rate> | false
   /**
    * Gives the next free consumer a message of the tenant that has the fewest running, within the limits of each
    * tenant: `{ by: 'key', inWorkMax: 5 }`, or `{ by: { topicLevel: 2 } }`. `false` removes the tenants.
    */
-  readonly tenants?: TenantSettings | false
+  readonly tenants?: WithDurations<TenantSettings> | false
   /**
    * Limits the number and the age of ended jobs and of dead letters: `{ done: { count: 1000 }, dead: { ms } }`.
    * In a group `done.ms` replaces the `keepMs` of its jobs. `false` removes the limits, or gives a queue its defaults.
    * In a queue, each limit that is left out stays as it is.
    */
-  readonly keep?: KeepSettings | false
+  readonly keep?: WithDurations<KeepSettings> | false
   /**
    * The most that this consumer may hold at a time; `messages` includes those that the program is working on. By
    * default 8,192 messages and 4,194,304 bytes (4 MiB).

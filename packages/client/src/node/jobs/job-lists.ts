@@ -24,6 +24,7 @@ import {
   refuse,
   refuseEmptyFilters,
 } from '../options/option-rules.js'
+import type { Time, WithoutTemporal } from '../options/temporal.js'
 import { after, atMost } from '../timer.js'
 import type { JobPort } from './job.js'
 import { Job, WAIT_RULES } from './job.js'
@@ -45,9 +46,9 @@ export interface JobFilter {
   /** Only jobs that were added with this `tenant`. */
   readonly tenant?: string
   /** Only jobs that finished at or after this time. An open job counts from when it was added or last queued. */
-  readonly since?: Date | number | undefined
+  readonly since?: Time | undefined
   /** The same, before this time. A number is ms since 1970. */
-  readonly until?: Date | number | undefined
+  readonly until?: Time | undefined
 }
 
 /** Which jobs `retry` retries. A change refuses each field that is `undefined`, so leave out what you do not need. */
@@ -180,9 +181,10 @@ export async function pageOfJobs<Value, Result>(
 export async function* listJobs<Value, Result>(
   port: JobPort,
   scope: Scope,
-  options: JobListOptions,
+  given: JobListOptions,
 ): AsyncGenerator<JobDetails<Value, Result>, void, undefined> {
-  const { order, sortBy, skip, limit } = checkNames('jobs', options, LIST_NAMES)
+  const options = checkNames('jobs', given, LIST_NAMES)
+  const { order, sortBy, skip, limit } = options
   if (skip != null && !SKIP.accepts(skip)) refuse('skip', skip, SKIP.expected)
   if (order != null && !ORDER.accepts(order)) refuse('order', order, ORDER.expected)
   if (sortBy != null && !SORT_BY.accepts(sortBy)) refuse('sortBy', sortBy, SORT_BY.expected)
@@ -245,7 +247,7 @@ function timeOf(name: string, time: Date | number | undefined): number | null {
     : refuse(name, time, 'a Date, or milliseconds since 1970')
 }
 
-function selectionOf(scope: Scope, filter: JobFilter): JobSelection {
+function selectionOf(scope: Scope, filter: WithoutTemporal<JobFilter>): JobSelection {
   refuseEmptyFilters('read', filter, FILTER_NAMES)
   const { states, kind, tenant, since, until } = filter
   // Refuses what no job can have.

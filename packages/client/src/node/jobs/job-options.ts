@@ -25,6 +25,7 @@ import {
   unchecked,
 } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
+import type { Duration } from '../options/temporal.js'
 import { Job, type JobCommit, noSuchJob } from './job.js'
 import { chosenJobId, importedStateOf, laterParentOf, newJobId, sharesName } from './job-ids.js'
 
@@ -47,7 +48,7 @@ export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
    * Milliseconds for which the broker keeps the job's state and result after its end: a second to 30 days; an hour by
    * default. Outside a queue, the job's value stays in the log until a retention policy removes it.
    */
-  readonly keepMs?: number | undefined
+  readonly keepMs?: Duration | undefined
   /**
    * Up to 10,000 jobs, or their ids, of any groups. The job is `blocked` until all of them have ended.
    * Its handler reads their ends with `message.results()`.

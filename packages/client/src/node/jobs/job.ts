@@ -38,6 +38,7 @@ import {
   oneOf,
   optionRules,
 } from '../options/option-rules.js'
+import type { Duration, Time } from '../options/temporal.js'
 import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
 import {
   type JobOutputOptions,
@@ -80,9 +81,9 @@ export interface JobUpdateOptions<Value = unknown> {
   /** The new value. The job keeps its state, its attempts and its place. */
   readonly value?: Value
   /** Milliseconds from now until the job is due. */
-  readonly delayMs?: number | undefined
+  readonly delayMs?: Duration | undefined
   /** When the job is due, in place of `delayMs`. */
-  readonly deliverAt?: Date | number | string | undefined
+  readonly deliverAt?: Time | string | undefined
   /** 0 to 9. Jobs with a higher priority go first. */
   readonly priority?: number | undefined
 }

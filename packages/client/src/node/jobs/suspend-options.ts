@@ -2,6 +2,7 @@ import { CHILD_FAILURE_RULES, type JobTraits, type SuspensionTerms, stoppingRule
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { checkNames } from '../options/option-names.js'
 import { isRecord, listOf, refuse } from '../options/option-rules.js'
+import { type WithDurations, withoutTemporal } from '../options/temporal.js'
 import { packCheckpoint } from './checkpoint.js'
 import type { Job, JobCommit } from './job.js'
 import { childrenIn, type JobOptions } from './job-options.js'
@@ -25,7 +26,7 @@ export interface SuspendOptions<State = unknown> {
 /** A job that `job.suspend` adds, with the options of `queue.add`. */
 export interface ChildJob
   extends Omit<JobOptions, 'after' | 'onChildFailure' | 'qos' | 'signal' | 'timeoutMs'>,
-    JobTraits {
+    WithDurations<JobTraits> {
   /** The name of its queue. */
   readonly queue: string
   readonly value: unknown
@@ -49,7 +50,8 @@ export function splitChildren(given: SuspendOptions | SuspendWithChildren): [rea
     if (typeof child.queue !== 'string')
       refuse(`children[${i}].queue`, child.queue, "a name, which means a queue of this job's cluster")
   }
-  return [all, { ...options, after }]
+  // The objects of Temporal cannot be copied to another thread.
+  return [all.map(withoutTemporal), { ...options, after }]
 }
 
 /**

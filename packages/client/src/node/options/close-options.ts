@@ -1,4 +1,5 @@
 import { optionRules, type RulesOf } from './option-rules.js'
+import type { Duration } from './temporal.js'
 
 /** Options of `client.close` and `worker.close`. */
 export interface CloseOptions {
@@ -6,7 +7,7 @@ export interface CloseOptions {
    * The longest wait, in milliseconds from 0; `Infinity` means no limit. By default a client waits for
    * `publishTimeoutMs`, and a worker has no limit.
    */
-  readonly timeoutMs?: number
+  readonly timeoutMs?: Duration
 }
 
 /** Rules for {@link CloseOptions}. */

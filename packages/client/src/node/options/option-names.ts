@@ -1,6 +1,7 @@
 import { RETRY_NAMES } from '@gomq/protocol'
 import { checkIfOptions } from './extra-options.js'
 import { isRecord, type OptionRules, optionRules, refuse, refuseOthers } from './option-rules.js'
+import { type WithoutTemporal, withoutTemporal } from './temporal.js'
 
 /** The fields of the option `retry`. */
 export const RETRY_RULES: OptionRules = optionRules({}, 'retry', RETRY_NAMES)
@@ -67,10 +68,14 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * Refuses the options that a call of a queue does not have.
+ * Refuses the options that a call of a queue does not have, and returns the options {@link withoutTemporal}.
  * @throws GomqError INVALID_ARGUMENT  says what to write instead
  */
-export function checkNames<Options extends object>(call: string, options: Options, known: readonly string[]): Options {
+export function checkNames<Options extends object>(
+  call: string,
+  options: Options,
+  known: readonly string[],
+): WithoutTemporal<Options> {
   if (!isRecord(options)) {
     const hint = call === 'add' ? ', after the value; a name for the job is the option kind' : ''
     refuse(`the last argument of ${call}`, options, `an object of options${hint}`)
@@ -80,7 +85,7 @@ export function checkNames<Options extends object>(call: string, options: Option
   )
   refuseOthers(others, known, call, adviceOn)
   checkIfOptions((options as { readonly retry?: unknown }).retry, RETRY_RULES)
-  return options
+  return withoutTemporal(options)
 }
 
 function adviceOn(name: string, call?: string): string | undefined {

@@ -1,5 +1,6 @@
 import { editDistance, GomqError, shown, utf8Bytes } from '@gomq/protocol'
 import { FOREIGN_OPTIONS } from './foreign-options.js'
+import { type WithoutTemporal, withoutTemporal } from './temporal.js'
 import { warnedNames } from './warned-names.js'
 
 /** What an option accepts. An option that is undefined or null counts as left out and is not checked. */
@@ -41,13 +42,15 @@ export function optionRules<Options>(
 }
 
 /**
- * Checks the options that a program gave, and returns them. Reads only the known names from an instance of a class.
+ * Checks the options that a program gave, and returns them {@link withoutTemporal}. Reads only the known names from an
+ * instance of a class.
  *
  * @param where  name of the surrounding option with a dot, such as `prefetch.`
  * @throws GomqError INVALID_ARGUMENT  an option is unknown, belongs to another call, or has an invalid value
  */
-export function checkOptions<Options>(options: Options, rules: OptionRules, where = ''): Options {
-  const given = optionsObject(options, where) as Record<string, unknown>
+export function checkOptions<Options>(options: Options, rules: OptionRules, where = ''): WithoutTemporal<Options> {
+  const read = withoutTemporal(optionsObject(options, where))
+  const given = read as Record<string, unknown>
   const prototype: unknown = Object.getPrototypeOf(options)
   // A plain object may come from another realm, as it does in Jest.
   const isPlain = prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null
@@ -56,7 +59,7 @@ export function checkOptions<Options>(options: Options, rules: OptionRules, wher
     if (value !== undefined && value !== null)
       checkOption(where, name, value, rules[name] ?? refuseName(where, name, rules))
   }
-  return options
+  return read
 }
 
 /** Returns the argument. @throws GomqError INVALID_ARGUMENT  it is not an object */

@@ -27,6 +27,7 @@ import {
   time,
   unchecked,
 } from './option-rules.js'
+import type { Duration, Time } from './temporal.js'
 
 /** Options of `publish`, and of `publishAll` for all its messages. */
 export interface PublishOptions {
@@ -51,7 +52,7 @@ export interface PublishOptions {
   /** At most 64 headers, with text or bytes as values. Subscribers find them in `message.headers`. */
   readonly headers?: Readonly<Record<string, string | Uint8Array>> | null | undefined
   /** Milliseconds after which the broker no longer delivers the message, from 1. By default it never expires. */
-  readonly ttlMs?: number | undefined
+  readonly ttlMs?: Duration | undefined
   /**
    * An id for deduplication, 1 to 256 bytes in UTF-8. Of the messages with the same id and topic, the broker stores
    * only the first within `dedupeMs`, and no other while the first is delayed. The later calls resolve with the offset
@@ -62,7 +63,7 @@ export interface PublishOptions {
    * Milliseconds for which the broker remembers `dedupeId`, from the first message on: at most 366 days; 3,600,000 (an
    * hour) by default.
    */
-  readonly dedupeMs?: number | undefined
+  readonly dedupeMs?: Duration | undefined
   /**
    * Whether the message replaces a delayed message with the same {@link dedupeId} that is not due yet. This debounces:
    * only the last message of a burst is delivered. Needs `dedupeId`, and `delayMs` or `deliverAt`. False by default.
@@ -72,26 +73,26 @@ export interface PublishOptions {
    * With {@link replace}: the longest time, in milliseconds, from the first message of a burst to the delivery of the
    * last. Less than 366 days; by default there is no limit.
    */
-  readonly maxWaitMs?: number | undefined
+  readonly maxWaitMs?: Duration | undefined
   /**
    * Milliseconds until the message is delivered, by the broker's clock; at most ten years. The broker stores the
    * message at once. To cancel it, use {@link GomqClient.delayed} with the offset that `publish` resolves with.
    */
-  readonly delayMs?: number | undefined
+  readonly delayMs?: Duration | undefined
   /**
    * When the message is delivered: a `Date`, milliseconds since 1970, or text with a time zone such as
    * `2027-03-01T09:00:00+01:00`. A time in the past means now.
    */
-  readonly deliverAt?: Date | number | string | undefined
+  readonly deliverAt?: Time | string | undefined
   /** When the message was created, in milliseconds since 1970 or as a `Date`. By default the time of the call. */
-  readonly timestamp?: number | Date | undefined
+  readonly timestamp?: Time | undefined
   /** Aborts the call with ABORTED. The message may still be sent and stored. */
   readonly signal?: AbortSignal | undefined
   /**
    * Milliseconds to wait for the broker's answer, instead of `publishTimeoutMs`. `Infinity` means no limit. It does
    * not limit how long a handler runs.
    */
-  readonly timeoutMs?: number | undefined
+  readonly timeoutMs?: Duration | undefined
 }
 
 /** A message for `publishAll`, with its own topic and options. */
@@ -106,7 +107,7 @@ export interface OutgoingMessage extends Omit<PublishOptions, 'signal'> {
  * Where a new subscription begins: with new messages, the earliest stored one, an offset, or a time (milliseconds since
  * 1970 or a `Date`).
  */
-export type SubscribeFrom = 'new' | 'earliest' | { readonly offset: number } | { readonly time: number | Date }
+export type SubscribeFrom = 'new' | 'earliest' | { readonly offset: number } | { readonly time: Time }
 
 /** Options of `subscribe`. */
 export interface SubscribeOptions {

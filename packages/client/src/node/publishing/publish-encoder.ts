@@ -25,6 +25,7 @@ import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'
 import { checkOptions, refuse } from '../options/option-rules.js'
 import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options/options.js'
+import type { WithoutTemporal } from '../options/temporal.js'
 
 /** Longer timeouts are shortened to this: 30,000 years. So sums of times stay exact. */
 const TIMEOUT_MS_MAX = 1e15
@@ -77,7 +78,7 @@ export class PublishEncoder {
         throw new GomqError('NOT_AUTHORIZED', `topics that begin with '$' belong to the broker; publish to another`)
       this.#lastTopic = topic
     }
-    const options = isChecked ? given : checkOptions(given, PUBLISH_RULES)
+    const options = isChecked ? (given as WithoutTemporal<PublishOptions>) : checkOptions(given, PUBLISH_RULES)
     const nouns = nounsOf(job?.group)
     const id = job?.id
     const key = options.key ?? null

@@ -17,6 +17,7 @@ import type { Waiter } from '../../session/waiter.js'
 import { abortError, withSignal } from '../abort.js'
 import { checkOptions, flag, integer, optionRules, type RulesOf } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions, type SubscribeOptions } from '../options/options.js'
+import type { Duration, WithoutTemporal } from '../options/temporal.js'
 import type { Message } from '../subscribing/message.js'
 import type { Subscription } from '../subscribing/subscription.js'
 
@@ -26,7 +27,7 @@ export interface RequestOptions extends Pick<PublishOptions, 'qos' | 'key' | 'he
    * Milliseconds to wait for an answer, 1 to 2,147,483,647; `requestTimeoutMs` by default. After that the broker no
    * longer delivers the request.
    */
-  readonly timeoutMs?: number
+  readonly timeoutMs?: Duration
   /**
    * If true, the request rejects at once with NO_RESPONDERS if no client listens to the topic, and with
    * RESPONDER_FAILED if a handler has failed and all groups have ended without a reply. No group retries it. Costs one
@@ -83,7 +84,7 @@ export class Requester {
    * @throws GomqError BUFFER_FULL, CLOSED, ABORTED, or why subscribing or publishing failed
    */
   request(topic: string, value: unknown, given: RequestOptions): Promise<Message> {
-    let options: RequestOptions
+    let options: WithoutTemporal<RequestOptions>
     try {
       options = checkOptions(given, RULES)
     } catch (error) {
@@ -96,7 +97,12 @@ export class Requester {
     return withSignal(this.#request(id, topic, value, options), signal, 'request', settle)
   }
 
-  async #request(id: string, topic: string, value: unknown, options: RequestOptions): Promise<Message> {
+  async #request(
+    id: string,
+    topic: string,
+    value: unknown,
+    options: WithoutTemporal<RequestOptions>,
+  ): Promise<Message> {
     const timeoutMs = options.timeoutMs ?? this.#port.timeoutMs
     if (this.#pending.size >= PENDING_REQUESTS_MAX)
       throw new GomqError('BUFFER_FULL', `${this.#pending.size} requests wait for an answer; await some of them first`)

@@ -33,6 +33,7 @@ import {
   warnOnce,
 } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
+import type { Duration, Time } from '../options/temporal.js'
 import { singleBatch } from './single-batch.js'
 
 /** When a schedule runs, and how missed runs are handled. Give either `cron` or `everyMs`. */
@@ -46,7 +47,7 @@ export interface ScheduleOptions {
   /** The time zone of `cron`, such as `Europe/Berlin`; `UTC` by default. Not allowed with `everyMs`. */
   readonly timeZone?: string
   /** Milliseconds from one run to the next, from 1,000 up to 366 days. */
-  readonly everyMs?: number
+  readonly everyMs?: Duration
   /**
    * How the broker handles runs that were due while no broker could publish them.
    *
@@ -65,9 +66,9 @@ export interface ScheduleOptions {
    * No run is due before this time: a `Date`, milliseconds since 1970, or text such as `2027-03-01T09:00:00Z`. With
    * `everyMs` it is the first run, from which the others are counted.
    */
-  readonly startAt?: Date | number | string | undefined
+  readonly startAt?: Time | string | undefined
   /** No run is due after this time. */
-  readonly endAt?: Date | number | string | undefined
+  readonly endAt?: Time | string | undefined
   /** The schedule ends after this many runs, however often it is set again. Skipped runs and `run` do not count. */
   readonly maxRuns?: number | undefined
 }

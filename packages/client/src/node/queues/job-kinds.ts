@@ -1,6 +1,7 @@
 import { jobTopicOf, shown } from '@gomq/protocol'
 import type { Job } from '../jobs/job.js'
 import { isRecord, refuse } from '../options/option-rules.js'
+import type { Arrived } from '../typed/arrived.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 
 /** The option `kinds` of a queue: for each name a schema, or what {@link jobKind} returns. */
@@ -9,8 +10,11 @@ export type JobKinds = Readonly<Record<string, StandardSchema>>
 /** A schema that also tells the compiler the type of a job's result. */
 export type JobKind<S extends StandardSchema, Result> = S & { readonly '~result': Result }
 
-/** The type of a kind's result. */
-export type ResultOf<Kind> = Kind extends { readonly '~result': infer Result } ? Result : unknown
+/** The type of a kind's result, as its reader gets it. */
+export type ResultOf<Kind> = Arrived<ReturnedBy<Kind>>
+
+/** The type that a kind's handler returns. */
+export type ReturnedBy<Kind> = Kind extends { readonly '~result': infer Result } ? Result : unknown
 
 /** What `add` returns for a kind. */
 export type AddedJob<K extends JobKinds, N extends keyof K> = Job<ResultOf<K[N]>, unknown, SchemaInput<K[N]>>
@@ -23,7 +27,7 @@ const ANY_VALUE: StandardSchema = { '~standard': { version: 1, vendor: 'gomq', v
  *
  *     const mail = mq.queue('mail', { kinds: { welcome: jobKind<{ to: string }, string>() } })
  */
-export function jobKind<Value, Result = unknown>(): JobKind<StandardSchema<Value>, Result>
+export function jobKind<Value, Result = unknown>(): JobKind<StandardSchema<Value, Arrived<Value>>, Result>
 export function jobKind<S extends StandardSchema, Result = unknown>(schema: S): JobKind<S, Result>
 export function jobKind(schema: StandardSchema = ANY_VALUE): StandardSchema {
   return schema

@@ -11,7 +11,7 @@ import type { Schedule } from '../publishing/schedules.js'
 import type { HandlerFile } from '../threads/handler-file.js'
 import type { SchemaInput, SchemaOutput } from '../typed/standard-schema.js'
 import type { BatchOptions } from '../workers/batches/worker-batch.js'
-import type { AddedJob, JobKinds, ResultOf } from './job-kinds.js'
+import type { AddedJob, JobKinds, ResultOf, ReturnedBy } from './job-kinds.js'
 import type { Queue, QueueScheduleOptions, ScheduledJobOptions } from './queue.js'
 import type { QueueEvents, QueueEventsOptions } from './queue-events.js'
 import type { QueueJob } from './queue-job.js'
@@ -41,7 +41,7 @@ export type KindJob<K extends JobKinds, Name extends keyof K = keyof K> = {
 /** A handler for each kind. */
 export type KindHandlers<K extends JobKinds> = {
   // biome-ignore lint/suspicious/noConfusingVoidType: a handler that settles its job itself returns nothing
-  readonly [N in keyof K]: (job: KindJob<K, N>) => ResultOf<K[N]> | void | Promise<ResultOf<K[N]> | void>
+  readonly [N in keyof K]: (job: KindJob<K, N>) => ReturnedBy<K[N]> | void | Promise<ReturnedBy<K[N]> | void>
 }
 
 /** A {@link Queue} with the option `kinds`. The kind of a job decides the types of its value and of its result. */

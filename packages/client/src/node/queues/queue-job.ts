@@ -23,6 +23,7 @@ import { isRecord, refuse } from '../options/option-rules.js'
 import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/updated-payload.js'
 import { type Objects, type Origin, objectsIn, ValueHistory } from '../payload-updates/value-history.js'
 import { silent } from '../subscribing/silent.js'
+import type { Checkpoint } from '../typed/arrived.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
 import { wholeCharacters } from './whole-characters.js'
 
@@ -161,12 +162,13 @@ export class QueueJob<
    *       await job.saveCheckpoint(row + 1)
    *     }
    *
-   * @param checkpoint  any value that can be published, of up to 64 KiB. No schema checks or converts it
+   * @param checkpoint  plain data of up to 64 KiB. A part that would not come back as it is, such as a `Set`, is
+   *   refused. No schema checks or converts it
    * @throws GomqError ABORTED  the worker is closing. The checkpoint is stored, and another worker goes on from it
    * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has an outcome, or this worker has lost the job
    * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, NO_SUCH_JOB
    */
-  saveCheckpoint(checkpoint: State): Promise<void> {
+  saveCheckpoint<Saved extends State>(checkpoint: Saved & Checkpoint<Saved>): Promise<void> {
     return this.#watched(this.#saveCheckpoint(checkpoint))
   }
 
@@ -182,7 +184,9 @@ export class QueueJob<
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  a child is not kept, or your user may not see it
    * @throws GomqError  the other errors of `transaction.commit`
    */
-  suspend(options: SuspendOptions<State> | SuspendWithChildren<State>): Promise<void> {
+  suspend<Saved extends State>(
+    options: SuspendOptions<Saved & Checkpoint<Saved>> | SuspendWithChildren<Saved & Checkpoint<Saved>>,
+  ): Promise<void> {
     const attempt = this[internal.attempt]
     return attempt.unlessRefused(() => {
       const [children, others] = splitChildren(options)

@@ -18,6 +18,7 @@ import type { Job, JobCommit } from '../jobs/job.js'
 import { JOB_OPTION_NAMES, type JobOptions, jobRequest } from '../jobs/job-options.js'
 import { checkNames } from '../options/option-names.js'
 import { isRecord, listOf, refuse, warnOnce } from '../options/option-rules.js'
+import type { Duration, WithDurations } from '../options/temporal.js'
 import { checkValue } from '../typed/check-value.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
 import type { WorkerOptions } from '../workers/worker.js'
@@ -35,20 +36,20 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
    * How many jobs start in any stretch of time, on all workers together, spread evenly: `{ count: 30, perMs: 60_000 }`.
    * With `costPerJob` it counts what handlers `charge`. By default, or with `false`, there is no limit.
    */
-  readonly rate?: Rate | false
+  readonly rate?: WithDurations<Rate> | false
   /**
    * Limits the number and the age of finished jobs: `{ done: { count: 1000 }, dead: { ms } }`. By default, or with
    * `false`, the queue keeps 100,000 done or cancelled jobs for a day, and all dead jobs. Each limit that is left out
    * stays as it is.
    */
-  readonly keep?: KeepSettings | false
+  readonly keep?: WithDurations<KeepSettings> | false
   /** A topic that gets a copy of each dead job. By default there is none: the job itself stays in the queue. */
   readonly deadLetterTopic?: string
   /**
    * Gives the next free worker a job of the `tenant` that has the fewest running. `true` sets no limits, and `false`
    * ends the sharing.
    */
-  readonly tenants?: Omit<TenantSettings, 'by'> | boolean
+  readonly tenants?: WithDurations<Omit<TenantSettings, 'by'>> | boolean
   /** Whether the broker publishes the outcomes and the progress of its jobs, for `queue.events`. Off by default. */
   readonly events?: boolean
   /** Checks each value when it is added and when a worker gets it. A job that does not match is dead at once. */
@@ -60,18 +61,18 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
 }
 
 /** Options of `queue.add`. */
-export interface QueueJobOptions extends Omit<JobOptions, 'keepMs'>, JobTraits {
+export interface QueueJobOptions extends Omit<JobOptions, 'keepMs'>, WithDurations<JobTraits> {
   /** Jobs with the same key, such as an account's id, run one at a time. Those of one priority keep their order. */
   readonly key?: string | Uint8Array | null | undefined
   /** Milliseconds for which the job is `delayed`, by the broker's clock; at most ten years. It is stored at once. */
-  readonly delayMs?: number | undefined
+  readonly delayMs?: Duration | undefined
   /**
    * An id of 1 to 256 bytes in UTF-8. For `dedupeMs`, and while the first job with this id is delayed, `add` stores no
    * other and gives the first, with `isDuplicate`. Unlike with `unique`, that holds after the job has finished.
    */
   readonly dedupeId?: string | undefined
   /** Replaces `keep.done.ms` of the queue for this job: a second to 30 days. */
-  readonly keepMs?: number | undefined
+  readonly keepMs?: Duration | undefined
 }
 
 /** Options of `queue.work`. */
@@ -178,7 +179,7 @@ export function newJobsIn<Value>(
 export function checkJob(
   { name, schema, kinds }: QueueTarget,
   value: unknown,
-  options: JobTraits,
+  options: Pick<JobTraits, 'kind'>,
 ): Promise<void> | undefined {
   const own = kinds === undefined ? schema : schemaOfKind(kinds, options.kind)
   return own && checkValue(name, own, value)

@@ -26,6 +26,7 @@ import * as internal from '../member-keys.js'
 import { checkExtraOptions } from '../options/extra-options.js'
 import { checkNames } from '../options/option-names.js'
 import { refuse } from '../options/option-rules.js'
+import type { WithDurations } from '../options/temporal.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from '../publishing/schedules.js'
 import type { HandlerFile } from '../threads/handler-file.js'
 import type { Transaction } from '../transactions/transaction.js'
@@ -53,7 +54,7 @@ export interface QueueScheduleOptions extends Omit<ScheduleOptions, 'skipWhileOp
 }
 
 /** Options of the jobs that a schedule adds. */
-export type ScheduledJobOptions = JobTraits & Omit<ScheduledMessageOptions, 'qos'>
+export type ScheduledJobOptions = WithDurations<JobTraits> & Omit<ScheduledMessageOptions, 'qos'>
 
 /** A worker as `queue.workers` lists it. */
 export interface QueueWorkerInfo {
@@ -86,11 +87,12 @@ const SCHEDULED_NAMES = [...JOB_TRAIT_NAMES, 'key', 'headers', 'ttlMs']
  *     emails.work(async (job) => send(job.value), { concurrency: 10 })
  *     const job = await emails.add({ to: 'ann@example.com' })
  *
- * @typeParam Value   type of what a handler gets. The client checks it only with the option `schema`
- * @typeParam Result  type of what a handler returns
- * @typeParam Input   type of what `add` takes, if a schema turns it into another
+ * @typeParam Value     type of what a handler gets. The client checks it only with the option `schema`
+ * @typeParam Result    type of what `job.result()` gives
+ * @typeParam Input     type of what `add` takes, if a schema or storing turns it into another
+ * @typeParam Returned  type of what a handler returns, if storing turns it into another
  */
-export class Queue<Value = unknown, Result = unknown, Input = Value> {
+export class Queue<Value = unknown, Result = unknown, Input = Value, Returned = Result> {
   static {
     checkExtraOptions(
       'queue',
@@ -177,7 +179,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    */
   work(
     // biome-ignore lint/suspicious/noConfusingVoidType: a handler that settles its job itself returns nothing
-    handler: ((job: QueueJob<Value>) => Result | void | Promise<Result | void>) | HandlerFile,
+    handler: ((job: QueueJob<Value>) => Returned | void | Promise<Returned | void>) | HandlerFile,
     options?: QueueWorkerOptions,
   ): QueueWorker<Value, Result>
   work(

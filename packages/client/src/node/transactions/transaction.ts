@@ -32,6 +32,7 @@ import {
   queueJobRequest,
 } from '../queues/queue-options.js'
 import type { Message } from '../subscribing/message.js'
+import type { Checkpoint } from '../typed/arrived.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import { TypedMessage } from '../typed/typed-message.js'
@@ -228,9 +229,9 @@ export class Transaction {
    *
    * @throws GomqError INVALID_ARGUMENT  an option is wrong, the job is not of a queue, or its handler is in a thread
    */
-  suspend<State>(
+  suspend<State, Saved extends NotInferred<State> = NotInferred<State>>(
     job: Pick<QueueJob<unknown, State>, 'attempt' | 'checkpoint' | 'queue'>,
-    options: SuspendOptions<NotInferred<State>>,
+    options: SuspendOptions<Saved & Checkpoint<Saved>>,
   ): this {
     this.#checkOpen()
     if (!(job instanceof GroupMessage) || !isOfQueue(job.topic))
