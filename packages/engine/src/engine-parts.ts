@@ -243,7 +243,7 @@ export function createParts(options: EngineOptions, role: LeaderRole): EnginePar
     uptime,
     ...jobs.timed,
   ]
-  const httpWorkers = new HttpWorkerCommands(context, consumerGroups, jobs.requests)
+  const httpWorkers = new HttpWorkerCommands(context, consumerGroups, jobs.requests, reads)
   const ends: ConnectionEnds = new ConnectionEnds(context, role, {
     fences,
     openReads: jobs.openReads,

@@ -52,8 +52,11 @@ export interface QueuePort {
   /** Makes a queue unless it exists and is not provisional. */
   create(queue: string, settings: SomeGroupSettings): Promise<void>
   change(queue: string, settings: SomeGroupSettings): Promise<void>
-  /** Leases jobs. It never makes the queue, and takes nothing if the client has gone. */
-  take(queue: string, max: number, waitMs: number, leaseMs: number): Promise<readonly TakenItem[]>
+  /**
+   * Leases jobs. It never makes the queue, and takes nothing if the client has gone.
+   * @param key  a repeat with this key gets the same leases
+   */
+  take(queue: string, max: number, waitMs: number, leaseMs: number, key?: string): Promise<readonly TakenItem[]>
   /**
    * Ends the job of a receipt that `settleMessages` has answered with `MESSAGE_REASSIGNED`.
    * @param evenIfHeld  false: a job stays with another worker that has it

@@ -31,6 +31,7 @@ interface TakeOptions {
   readonly bytesMax?: number
   readonly waitMs?: number
   readonly leaseMs?: number
+  readonly key?: number
 }
 
 type Receipts = readonly Pick<Item, 'receipt'>[]
@@ -65,8 +66,9 @@ export class TakingBench extends GroupBench {
     bytesMax = 1_000_000,
     waitMs = 0,
     leaseMs,
+    key,
   }: TakeOptions = {}): Asked<Item[]> & { taken?: Taken; hangUp(): void } {
-    const request = { ...WORKER, messagesMax: max, prefetch, bytesMax, waitMs, leaseMs }
+    const request = { ...WORKER, messagesMax: max, prefetch, bytesMax, waitMs, leaseMs, key }
     const asked: Asked<Item[]> & { taken?: Taken } = {}
     const undo = this.engine.command(this.nowMs, ({ taking }) =>
       taking.take(name, request, this.nowMs, (answer) => {

@@ -16,7 +16,7 @@ import { storedJob } from './stored-job.js'
 
 /** The action `ReceiveMessage`. */
 export async function receiveMessage(call: Call): Promise<object> {
-  const [queue, { input, port }] = [queueOf(call), call]
+  const [queue, { input, port, request }] = [queueOf(call), call]
   const { ReceiveMessageWaitTimeSeconds, VisibilityTimeout } = queue.attributes
   const max = input.integer('MaxNumberOfMessages', 1, BATCH_ENTRIES_MAX) ?? 1
   const waitSec = input.integer('WaitTimeSeconds', 0, WAIT_SEC_MAX) ?? Number(ReceiveMessageWaitTimeSeconds)
@@ -24,7 +24,10 @@ export async function receiveMessage(call: Call): Promise<object> {
   const systemNames = [...input.texts('AttributeNames'), ...input.texts('MessageSystemAttributeNames')]
   const filters = input.texts('MessageAttributeNames')
 
-  const items = await port.take(queue.name, max, 1000 * waitSec, leaseMsOf(visibilitySec || 1))
+  // SQS reads the parameter only for a FIFO queue. An SDK sends the same invocation id with each retry of a call.
+  const attemptId = queue.isFifo ? input.text('ReceiveRequestAttemptId') : undefined
+  const key = attemptId || request.headers['amz-sdk-invocation-id']?.toString()
+  const items = await port.take(queue.name, max, 1000 * waitSec, leaseMsOf(visibilitySec || 1), key)
   if (items.length === 0) return {}
   if (visibilitySec === 0) await port.call('settleMessages', { items: items.map(({ receipt }) => releaseOf(receipt)) })
 

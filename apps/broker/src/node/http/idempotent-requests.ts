@@ -1,5 +1,5 @@
 import { createHash, createHmac } from 'node:crypto'
-import { type Field, KEYED_METHODS_HEADER, KEYS_SINCE_HEADER } from '@gomq/api'
+import { type Field, KEYED_METHODS_HEADER, KEYS_SINCE_HEADER, OPERATIONS } from '@gomq/api'
 import { withheldAnswer } from '@gomq/engine'
 import { decodeUtf8, type ErrorCode, encodeUtf8, GomqError } from '@gomq/protocol'
 import { answerText } from '@gomq/protocol/node'
@@ -18,6 +18,15 @@ const CHANGE_KEY: Field<string> = {
   schema: {
     ...IDEMPOTENCY_KEY.schema,
     description: 'Makes the change once however often the request is sent, and repeats the first answer, for a day.',
+  },
+}
+
+/** The same for `take`. Its leases have the key, so its answer with the messages is not stored again. */
+const TAKE_KEY: Field<string> = {
+  ...IDEMPOTENCY_KEY,
+  schema: {
+    ...IDEMPOTENCY_KEY.schema,
+    description: 'A repeat gets the same messages and receipts, as long as their leases last.',
   },
 }
 
@@ -42,7 +51,8 @@ interface Remembered {
 export function withChangeKey(route: Route): Route {
   const { method, paths, headers, problems = [] } = route
   if (method === 'GET' || headers?.['Idempotency-Key'] !== undefined) return route
-  // The requests of workers are safe to repeat, and their answers have messages, which must not be stored again.
+  if (paths.includes(OPERATIONS.takeMessages.path)) return { ...route, headers: { 'Idempotency-Key': TAKE_KEY } }
+  // The other requests of workers are safe to repeat.
   if (route.permission === 'subscribe') return route
   // A key belongs to a user, and the answer to a sign-in has a token.
   if (route.permission === 'open') return route

@@ -89,6 +89,7 @@ export function callerOf(
   return {
     requester: requesterOf(request),
     memory,
+    idempotencyKey: request.headers['idempotency-key']?.toString() || undefined,
     remote: clientRemoteOf(request),
     address: clientAddressOf(request),
     isOnThisMachine: isOnThisMachine(request),

@@ -20,6 +20,8 @@ export interface Caller {
   hold(bytes: number): void
   /** Set if the request has an idempotency key, and its operation stores the answer with the change. */
   readonly memory?: RequestMemory | undefined
+  /** For an operation that recognises a repeated request by itself. */
+  readonly idempotencyKey?: string | undefined
   /** Sends a warning with the answer. The text must fit into an HTTP header. */
   readonly warn?: (text: string) => void
   /** Adds the trace of the request to messages. */

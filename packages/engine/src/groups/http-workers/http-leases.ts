@@ -76,6 +76,23 @@ interface Lease {
   version: number
 }
 
+/** A request that was answered, and holds messages. */
+interface Answered {
+  readonly httpWorker: HttpWorker
+  readonly delivery: TakenDelivery
+  /** Whether the request has come again, so that two answers have its receipts. */
+  isRepeated?: true
+}
+
+/** The terms of a request for its leases. */
+export interface LeaseTerms {
+  readonly leaseMs: number
+  /** See `TakeRequest.graceMs`. */
+  readonly graceMs?: number | undefined
+  /** See `TakeRequest.key`. */
+  readonly key?: number | undefined
+}
+
 /** The dispatch of a message that was taken under an earlier leader, or whose lease had lapsed. */
 const RESTORED_DISPATCH_ID = 1
 
@@ -97,7 +114,9 @@ export class HttpLeases {
   /** The leases that a seek has ended. Each keeps its place until its worker settles it, or its time is over. */
   readonly #revoked = new Map<number, Lease>()
   /** By the number of the delivery. Each holds at least one message. */
-  readonly #workers = new Map<number, { readonly httpWorker: HttpWorker; readonly delivery: TakenDelivery }>()
+  readonly #workers = new Map<number, Answered>()
+  /** Those of them whose requests had a key. */
+  readonly #byKey = new Map<number, Answered>()
   /** The prefetched messages without a report of their start, and until when their workers may start them. */
   readonly #unstarted = new Map<Lease, number>()
   readonly #deadlines = new Deadlines<Lease>()
@@ -172,23 +191,21 @@ export class HttpLeases {
 
   /**
    * Starts a lease for each message that the HTTP worker has got.
-   * @param then     called when the leases have committed, with the messages by offset
-   * @param graceMs  see `TakeRequest.graceMs`
+   * @param then  called when the leases have committed, with the messages by offset
    */
   grant(
     httpWorker: HttpWorker,
     dispatches: readonly number[],
-    leaseMs: number,
+    { leaseMs, graceMs = 0, key }: LeaseTerms,
     nowMs: number,
     then: (messages: Map<number, TakenMessage>) => void,
-    graceMs = 0,
   ): void {
-    const { context, name: group } = this.#port
     const { user = '', remote } = httpWorker.connection
-    const salt = (this.#salt ??= randomIdentity(context.options.random))
-    const delivery = { number: ++this.#lastDelivery, user, remote, sinceMs: Math.floor(nowMs) }
+    this.#salt ??= randomIdentity(this.#port.context.options.random)
+    const sinceMs = Math.floor(nowMs)
+    const delivery = { number: ++this.#lastDelivery, user, remote, sinceMs, ...(key !== undefined && { key }) }
     const leases: Lease[] = []
-    this.#workers.set(delivery.number, { httpWorker, delivery })
+    this.#addWorker(httpWorker, delivery)
     for (const dispatchId of dispatches)
       for (const offset of offsetsOf(httpWorker.heldWithin(dispatchId, 0, Number.POSITIVE_INFINITY))) {
         leases.push(this.#add(offset, delivery, httpWorker, dispatchId))
@@ -204,29 +221,67 @@ export class HttpLeases {
       .messages()
       .jobs.handleStarted(httpWorker.heldByStart.started, this.#port.outcomeHandler.runOf(httpWorker, nowMs))
     this.renew(leases, leaseMs, nowMs)
-    this.afterCommit(() => {
-      const messages = this.#port.messages()
-      const taken = new Map<number, TakenMessage>()
-      for (const lease of leases) {
-        const { offset } = lease
-        if (this.#leases.get(offset) !== lease) continue
-        if (messages.isCancelled(offset) || context.state.erasures.has(offset)) this.#drop(lease)
-        else {
-          const receipt = receiptText({ group, offset, delivery: delivery.number }, salt)
-          const [attempt, limits] = [messages.attempts.attemptOf(offset), messages.policy.limitsOf(offset)]
-          const interruptions = messages.attempts.interruptionsOf(offset)
-          taken.set(offset, {
-            receipt,
-            attempt,
-            maxAttempts: lastAttemptOf({ attempt, interruptions }, limits.maxAttempts),
-            runsOnce: bearsNoInterruption(limits) || undefined,
-            isPrefetched: this.#unstarted.has(lease) || undefined,
-            postponements: messages.jobs.postponementsAt(offset) || undefined,
-          })
-        }
+    this.afterCommit(() => then(this.#takenOf(leases)))
+  }
+
+  /**
+   * Grants the leases of the earlier request with this key again. Their times start anew, because the worker has not
+   * had the messages. Undefined: that request holds none.
+   * @returns their offsets, the prefetched ones last, and a function like the `then` of {@link grant}
+   */
+  repeat(
+    { leaseMs, graceMs = 0, key }: LeaseTerms,
+    nowMs: number,
+  ): { readonly offsets: number[]; whenStored(then: (messages: Map<number, TakenMessage>) => void): void } | undefined {
+    const answered = key === undefined ? undefined : this.#byKey.get(key)
+    if (answered === undefined) return undefined
+    const { started, unstarted } = answered.httpWorker.heldByStart
+    const leases = [...offsetsOf([...started, ...unstarted])]
+      .flatMap((offset) => this.#leases.get(offset) ?? [])
+      .filter(({ httpWorker }) => httpWorker === answered.httpWorker)
+    if (leases.length === 0) return undefined
+    answered.isRepeated = true
+    for (const lease of leases)
+      lease.extraMs = Math.max(lease.extraMs, Math.ceil(nowMs) - lease.delivery.sinceMs + graceMs)
+    // The first answer may have arrived after all, and its worker may count on a longer lease.
+    this.renew(
+      leases.filter(({ untilMs }) => untilMs < nowMs + leaseMs),
+      leaseMs,
+      nowMs,
+    )
+    return {
+      offsets: leases.map(({ offset }) => offset),
+      whenStored: (then) => this.afterCommit(() => then(this.#takenOf(leases))),
+    }
+  }
+
+  /** Whether a second answer has this receipt. Then the loss of one answer does not free the message. */
+  isRepeated({ delivery }: Receipt): boolean {
+    return this.#workers.get(delivery)?.isRepeated === true
+  }
+
+  /** What a worker is told of the leases that still hold. Ends those whose messages must not reach it. */
+  #takenOf(leases: readonly Lease[]): Map<number, TakenMessage> {
+    const messages = this.#port.messages()
+    const taken = new Map<number, TakenMessage>()
+    for (const lease of leases) {
+      const { offset } = lease
+      if (this.#leases.get(offset) !== lease) continue
+      if (messages.isCancelled(offset) || this.#port.context.state.erasures.has(offset)) this.#drop(lease)
+      else {
+        const [attempt, limits] = [messages.attempts.attemptOf(offset), messages.policy.limitsOf(offset)]
+        const interruptions = messages.attempts.interruptionsOf(offset)
+        taken.set(offset, {
+          receipt: this.receiptOf(offset)!,
+          attempt,
+          maxAttempts: lastAttemptOf({ attempt, interruptions }, limits.maxAttempts),
+          runsOnce: bearsNoInterruption(limits) || undefined,
+          isPrefetched: this.#unstarted.has(lease) || undefined,
+          postponements: messages.jobs.postponementsAt(offset) || undefined,
+        })
       }
-      then(taken)
-    })
+    }
+    return taken
   }
 
   /** The lease of a receipt. One that has lapsed begins again, if no consumer has had the message since. */
@@ -492,11 +547,8 @@ export class HttpLeases {
     if (!messages.takeover.claim(offset, messages.attempts.failuresOf(offset) + Number(isUnstarted))) return undefined
     const { number, user, remote, sinceMs } = known
     const origin = { user, remote, process: messages.jobs.processAt(offset) }
-    const { httpWorker, delivery } = this.#workers.get(number) ?? {
-      httpWorker: new HttpWorker(origin, sinceMs),
-      delivery: known,
-    }
-    this.#workers.set(number, { httpWorker, delivery })
+    const { httpWorker, delivery } =
+      this.#workers.get(number) ?? this.#addWorker(new HttpWorker(origin, sinceMs), known)
     memberSet.restore(httpWorker, RESTORED_DISPATCH_ID, [offset, offset + 1])
     memberSet.update(httpWorker)
     const lease = this.#add(offset, delivery, httpWorker, RESTORED_DISPATCH_ID)
@@ -505,6 +557,19 @@ export class HttpLeases {
       this.#unstarted.set(lease, 0)
     } else messages.reportHeld({ started: [offset, offset + 1], unstarted: [] })
     return lease
+  }
+
+  #addWorker(httpWorker: HttpWorker, delivery: TakenDelivery): Answered {
+    const answered = { httpWorker, delivery }
+    this.#workers.set(delivery.number, answered)
+    if (delivery.key !== undefined) this.#byKey.set(delivery.key, answered)
+    return answered
+  }
+
+  #forgetIfEmpty({ httpWorker, delivery: { number, key } }: Lease): void {
+    if (httpWorker.heldCount > 0) return
+    this.#workers.delete(number)
+    if (key !== undefined && this.#byKey.get(key)?.httpWorker === httpWorker) this.#byKey.delete(key)
   }
 
   #add(offset: number, delivery: TakenDelivery, httpWorker: HttpWorker, dispatchId: number): Lease {
@@ -542,12 +607,11 @@ export class HttpLeases {
   }
 
   #endRevoked(lease: Lease): void {
-    const { offset, delivery, httpWorker } = lease
     this.#port.messages().endRevoked(this.#release(lease))
-    this.#revoked.delete(offset)
+    this.#revoked.delete(lease.offset)
     this.#unstarted.delete(lease)
     this.#deadlines.delete(lease)
-    if (httpWorker.heldCount === 0) this.#workers.delete(delivery.number)
+    this.#forgetIfEmpty(lease)
   }
 
   /** @param dueMs  see {@link LeaseEnd.dueMs} */
@@ -556,7 +620,7 @@ export class HttpLeases {
     this.#leases.delete(offset)
     this.#unstarted.delete(lease)
     this.#deadlines.delete(lease)
-    if (httpWorker.heldCount === 0) this.#workers.delete(delivery.number)
+    this.#forgetIfEmpty(lease)
     if (outcome !== 'done') this.#port.recordFirst(offset)
     this.#pending.end(delivery, { delivery: delivery.number, offset, outcome, dueMs })
     this.#port.handleProgress()

@@ -13,6 +13,7 @@ import { checkWorksIn, maySeeGroup, mayWorkIn, noSuchGroup, notOwnerOf } from '.
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { HttpSuspension } from '../../job-table/job-port.js'
+import type { LogReads } from '../../log/log-reads.js'
 import { CAUSES } from '../../records/causes.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
@@ -20,6 +21,7 @@ import { becomeOwner } from '../members/first-consumer.js'
 import type { Holder, OutcomeReport } from './http-leases.js'
 import { refusalToWork, type Taken, type TakeRequest, type Worker } from './long-polls.js'
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
+import { RepeatedTakes } from './repeated-takes.js'
 
 /** The outcome of one message, as a worker reports it. */
 export interface Settlement extends Omit<OutcomeFields, 'isUnstarted'>, Omit<OutcomeReport, 'outcome' | 'results'> {
@@ -58,11 +60,13 @@ export class HttpWorkerCommands {
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
   readonly #reports: JobReporter
+  readonly #repeats: RepeatedTakes
   /** For each request without an answer, the function that ends it with an error. */
   readonly #open = new Set<(error: GomqError) => void>()
   #isStopped = false
 
-  constructor(context: EngineContext, groups: ConsumerGroups, reports: JobReporter) {
+  constructor(context: EngineContext, groups: ConsumerGroups, reports: JobReporter, reads: LogReads) {
+    this.#repeats = new RepeatedTakes(context, reads)
     this.#context = context
     this.#groups = groups
     this.#reports = reports
@@ -86,25 +90,21 @@ export class HttpWorkerCommands {
     if (group === undefined || !maySeeGroup(principal, group.settings.filters)) throw missingGroup(name)
     checkWorksIn(principal, group)
     delivery.nowMs = nowMs
-    let [taken, withdraw]: [Taken?, (() => void)?] = []
+    let [taken, withdraw]: [Taken?, (() => boolean)?] = []
     const release = () => {
       const receipts = [...(taken?.messages.values() ?? [])].map(({ receipt }) => receipt)
       taken = undefined
-      const step: ReceiptStep = (coordinator, receipt, _, onNoted) =>
-        coordinator.httpLeases.settle(
-          receipt,
-          { outcome: OUTCOMES.released },
-          holderOf(request),
-          delivery.nowMs,
-          onNoted,
-        )
+      const step: ReceiptStep = ({ httpLeases }, receipt, _, onNoted) =>
+        httpLeases.isRepeated(receipt)
+          ? void onNoted()
+          : httpLeases.settle(receipt, { outcome: OUTCOMES.released }, holderOf(request), delivery.nowMs, onNoted)
       if (receipts.length > 0) this.#forEach(undefined, receipts, step, () => undefined)
     }
     const end = (answer: Taken | GomqError) => {
       if (!(answer instanceof GomqError)) taken = answer
       if (!this.#open.delete(end)) return release()
-      if (answer instanceof GomqError) withdraw?.()
-      then(answer)
+      const isWithdrawn = answer instanceof GomqError && withdraw?.()
+      then(this.#isStopped && request.key !== undefined && !isWithdrawn ? mayHoldLeases() : answer)
     }
     this.#open.add(end)
     const whenReady = () => this.#groups.whenReady(name, poll)
@@ -116,6 +116,7 @@ export class HttpWorkerCommands {
       if (ready.settings.owner !== undefined && !mayWorkIn(principal, ready)) return end(notOwnerOf(name))
       if (becomeOwner(this.#groups.records, ready, principal, delivery.nowMs, whenReady)) return
       this.#groups.idling.handleJoin(name, delivery.nowMs)
+      if (this.#repeats.answer(coordinator, request, end)) return this.#groups.dispatchLater(coordinator)
       const waitMs = Math.max(0, nowMs + request.waitMs - delivery.nowMs)
       withdraw = coordinator.longPolls.add({ ...request, waitMs }, delivery.nowMs, end)
       // A request that does not wait must get the messages that are due, even if the group has only just been loaded.
@@ -338,6 +339,14 @@ function missingGroup(name: string): GomqError {
   return new GomqError(
     code,
     `${message}; create it with PUT /v1/groups, or with gomqctl ${nounsOf(name).group}s set${hint}`,
+  )
+}
+
+/** An empty answer would make the worker choose a new key. */
+function mayHoldLeases(): GomqError {
+  return new GomqError(
+    'UNAVAILABLE',
+    'the broker has stopped leading, and the request may hold leases; send it again with the same key',
   )
 }
 

@@ -41,12 +41,14 @@ export interface TakeRequest extends Worker {
   readonly leaseMs: number | undefined
   /** Time that the worker needs to stop a handler. A job's time limit ends its lease so much later. */
   readonly graceMs?: number | undefined
+  /** A hash of the user and the idempotency key. A request with the key of an earlier one gets that one's leases. */
+  readonly key?: number | undefined
 }
 
 /** The answer to a {@link TakeRequest}. Its leases have committed. */
 export interface Taken {
   /** In the order in which the group has dispatched them. */
-  readonly parts: readonly TakenPart[]
+  readonly parts: readonly Omit<TakenPart, 'dispatchId'>[]
   /** By offset. A message of the parts that is missing here was cancelled, and must not reach the worker. */
   readonly messages: ReadonlyMap<number, TakenMessage>
   readonly leaseMs: number
@@ -57,6 +59,8 @@ export interface Taken {
   /** Of the group; undefined: it has none. */
   readonly tenants?: TenantSettings | undefined
 }
+
+const NOTHING_TAKEN: Taken = { parts: [], messages: new Map(), leaseMs: 0, startWithinMs: 0, mayPrefetch: false }
 
 interface Waiting {
   readonly request: TakeRequest
@@ -77,6 +81,8 @@ export class LongPolls {
   readonly #port: HttpWorkersPort
   readonly #leases: HttpLeases
   readonly #waiting = new Set<Waiting>()
+  /** Those of them that have a key. */
+  readonly #byKey = new Map<number, Waiting>()
   readonly #deadlines = new Deadlines<Waiting>()
   /** Requests that have messages, or whose time is over. */
   readonly #due = new Set<Waiting>()
@@ -96,14 +102,18 @@ export class LongPolls {
   /**
    * Makes the request a member. The group must dispatch messages afterwards.
    * @param then  called once, unless the request is withdrawn
-   * @returns a function that withdraws the request. It does nothing once the leases are being recorded
+   * @returns a function that withdraws the request. It returns false, and does nothing, once the request has its answer
+   *   or its leases are being recorded
    */
-  add(request: TakeRequest, nowMs: number, then: Waiting['then']): () => void {
+  add(request: TakeRequest, nowMs: number, then: Waiting['then']): () => boolean {
     const { principal, remote, process, messagesMax: starts, bytesMax: bytes, waitMs } = request
     const { context, memberSet, wants } = this.#port
     const prefetch = this.#mayPrefetch ? (request.prefetch ?? 0) : 0
     if (prefetch > 0) needFeatureLevel(context, FEATURE_LEVEL_HTTP_PREFETCH, 'prefetching over HTTP', nowMs)
     const messages = Math.max(starts, Math.min(starts + prefetch, TAKE_MESSAGES_MAX))
+    // The worker no longer listens to its earlier request, which must get no message.
+    const earlier = request.key === undefined ? undefined : this.#byKey.get(request.key)
+    if (earlier !== undefined && this.#withdraw(earlier, nowMs)) earlier.then(NOTHING_TAKEN)
     const receive = (part: TakenPart) => {
       if (waiting.parts.push(part) === 1) waiting.searchUntilMs = context.delivery.nowMs + TAKE_GATHER_MS
       this.#due.add(waiting)
@@ -131,6 +141,7 @@ export class LongPolls {
       then,
     }
     this.#waiting.add(waiting)
+    if (request.key !== undefined) this.#byKey.set(request.key, waiting)
     this.#deadlines.set(waiting, untilMs)
     memberSet.add(httpWorker)
     return () => this.#withdraw(waiting, context.delivery.nowMs)
@@ -216,11 +227,11 @@ export class LongPolls {
       mayPrefetch: this.#mayPrefetch,
     }
     this.#remove(waiting, nowMs)
-    if (httpWorker.heldCount === 0) return then({ parts: [], messages: new Map(), ...terms })
+    if (httpWorker.heldCount === 0) return then({ ...NOTHING_TAKEN, ...terms })
     const { tenants } = this.#port.settings()
     const dispatches = parts.map(({ dispatchId }) => dispatchId)
     const answer = (messages: Taken['messages']) => then({ parts, messages, tenants, ...terms })
-    this.#leases.grant(httpWorker, dispatches, leaseMs, nowMs, answer, request.graceMs)
+    this.#leases.grant(httpWorker, dispatches, { graceMs: request.graceMs, key: request.key, leaseMs }, nowMs, answer)
     this.#port.wake()
   }
 
@@ -233,15 +244,17 @@ export class LongPolls {
     return true
   }
 
-  #withdraw(waiting: Waiting, nowMs: number): void {
-    if (!this.#waiting.has(waiting)) return
+  #withdraw(waiting: Waiting, nowMs: number): boolean {
+    if (!this.#waiting.has(waiting)) return false
     this.#remove(waiting, nowMs)
     this.#port.messages().release(this.#port.memberSet.releaseAll(waiting.httpWorker), nowMs)
     this.#port.wake()
+    return true
   }
 
   #remove(waiting: Waiting, nowMs: number): void {
     this.#waiting.delete(waiting)
+    if (waiting.request.key !== undefined) this.#byKey.delete(waiting.request.key)
     this.#due.delete(waiting)
     this.#deadlines.delete(waiting)
     this.#port.memberSet.delete(waiting.httpWorker)

@@ -31,6 +31,8 @@ export interface TakenDelivery {
   readonly remote: string
   /** When the messages were taken, ms since 1970. */
   readonly sinceMs: number
+  /** See `TakeRequest.key`. */
+  readonly key?: number | undefined
 }
 
 /** Leases that have started or ended. It follows the progress record, which has their attempts and their due times. */
@@ -67,7 +69,14 @@ export class StoredHttpLeases implements Feature {
       toBody: ({ name, salt, started, ended }) => [
         name,
         salt,
-        started.map(([{ number, user, remote, sinceMs }, offsets]) => [number, user, remote, sinceMs, offsets]),
+        started.map(([{ number, user, remote, sinceMs, key }, offsets]) => [
+          number,
+          user,
+          remote,
+          sinceMs,
+          offsets,
+          ...(key === undefined ? [] : [key]),
+        ]),
         storedEnds(ended),
       ],
       fromBody: ([name, salt, started, ended]) => ({
@@ -75,8 +84,11 @@ export class StoredHttpLeases implements Feature {
         name,
         salt,
         ended: endsIn(ended),
-        started: (started as [number, string, string, number, number[]][]).map(
-          ([number, user, remote, sinceMs, offsets]) => [{ number, user, remote, sinceMs }, offsets],
+        started: (started as [number, string, string, number, number[], number?][]).map(
+          ([number, user, remote, sinceMs, offsets, key]) => [
+            { number, user, remote, sinceMs, ...(key !== undefined && { key }) },
+            offsets,
+          ],
         ),
       }),
     },
@@ -95,6 +107,13 @@ export class StoredHttpLeases implements Feature {
       rowsPerBlock: 64,
       entries: () => this.#leaseRows(),
       restore: (rows) => this.#restoreLeases(rows),
+    },
+    {
+      kind: 241,
+      isSkippable: true,
+      rowsPerBlock: 64,
+      entries: () => this.#keyRows(),
+      restore: (rows) => this.#restoreKey(rows),
     },
   ]
   readonly #byGroup = new Map<string, TakenOfGroup>()
@@ -144,22 +163,36 @@ export class StoredHttpLeases implements Feature {
     for (const each of endsIn(rows.numbers())) end(taken, each)
   }
 
-  /** One row for each run of leases of the same delivery. */
-  *#leaseRows(): Generator<Row> {
+  /** The runs of leases of the same delivery. */
+  *#runs(): Generator<readonly [name: string, delivery: TakenDelivery, offsets: number[]]> {
     for (const [name, { leases }] of this.#byGroup) {
-      let run: { readonly delivery: TakenDelivery; readonly offsets: number[] } | undefined
-      const rowOf = ({ delivery: { number, user, remote, sinceMs }, offsets }: NonNullable<typeof run>) => [
-        ...[name, number, user, remote, sinceMs],
-        offsets,
-      ]
+      let run: [string, TakenDelivery, number[]] | undefined
       for (const [offset, delivery] of leases) {
-        if (run?.delivery.number !== delivery.number) {
-          if (run !== undefined) yield rowOf(run)
-          run = { delivery, offsets: [] }
+        if (run?.[1].number !== delivery.number) {
+          if (run !== undefined) yield run
+          run = [name, delivery, []]
         }
-        run.offsets.push(offset)
+        run[2].push(offset)
       }
-      if (run !== undefined) yield rowOf(run)
+      if (run !== undefined) yield run
+    }
+  }
+
+  *#leaseRows(): Generator<Row> {
+    for (const [name, { number, user, remote, sinceMs }, offsets] of this.#runs())
+      yield [name, number, user, remote, sinceMs, offsets]
+  }
+
+  *#keyRows(): Generator<Row> {
+    for (const [name, { number, key }, offsets] of this.#runs())
+      if (key !== undefined) yield [name, number, key, offsets]
+  }
+
+  #restoreKey(rows: StateRows): void {
+    const [leases, number, key] = [this.#byGroup.get(rows.text())?.leases, rows.number(), rows.number()]
+    for (const offset of rows.numbers()) {
+      const delivery = leases?.get(offset)
+      if (delivery?.number === number) leases!.set(offset, { ...delivery, key })
     }
   }
 

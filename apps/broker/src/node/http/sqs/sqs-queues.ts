@@ -126,7 +126,13 @@ export class SqsQueues implements QueuePort {
     return true
   }
 
-  async take(queue: string, max: number, waitMs: number, leaseMs: number): Promise<readonly TakenItem[]> {
+  async take(
+    queue: string,
+    max: number,
+    waitMs: number,
+    leaseMs: number,
+    idempotencyKey?: string,
+  ): Promise<readonly TakenItem[]> {
     if (this.settingsOf(queue) === undefined) throw noSuchGroup(queue)
     this.#caller.requester.reads(groupOfQueue(queue))
     const poll: Poll = { queue }
@@ -134,7 +140,7 @@ export class SqsQueues implements QueuePort {
       poll.end = abort
       this.#caller.ifUnanswered?.(abort)
     }
-    const caller = { ...this.#caller, ifUnanswered }
+    const caller = { ...this.#caller, ifUnanswered, idempotencyKey }
     this.#polls.waiting.add(poll)
     try {
       return (await this.#handlers.takeMessages({ queue, max, waitMs, leaseMs }, caller)).items

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { type InvalidItem, mapJobs, type ReceiptAnswers, refuse, type SettleItem, type TakenItem } from '@gomq/api'
 import type { Commands } from '@gomq/engine'
 import { checkWorksIn, type ReceiptErrors, type Settlement, type Taken } from '@gomq/engine'
@@ -61,6 +62,7 @@ export function httpWorkerHandlers(
         waitMs,
         leaseMs,
         graceMs,
+        key: keyOf(caller, host, pid),
       }
       let undo: ((nowMs: number) => void) | undefined
       // If this broker no longer leads, the leases end by their time.
@@ -80,8 +82,9 @@ export function httpWorkerHandlers(
         return { items, mayPrefetch: (items.length > 0 && taken.mayPrefetch) || undefined }
       } catch (error) {
         abort()
-        // The worker's next request can go to the new leader.
-        if (broker.cluster.replicas > 1 && GomqError.from(refusal ?? error).code === 'SHUTTING_DOWN')
+        // The worker's next request can go to the new leader. Only the engine knows that a key has no leases.
+        const holdsNothing = request.key === undefined || undo !== undefined
+        if (holdsNothing && broker.cluster.replicas > 1 && GomqError.from(refusal ?? error).code === 'SHUTTING_DOWN')
           return { items: [] }
         throw refusal ?? error
       } finally {
@@ -143,6 +146,16 @@ export function httpWorkerHandlers(
       return isTooLarge ? { ...answers, warning: RESULT_WARNING } : answers
     },
   }
+}
+
+/** Two processes that have chosen the same key must not share their leases. */
+function keyOf(
+  { requester, idempotencyKey }: Caller,
+  host: string | undefined,
+  pid: number | undefined,
+): number | undefined {
+  if (idempotencyKey === undefined) return undefined
+  return hash('sha256', JSON.stringify([requester.user, host, pid, idempotencyKey]), 'buffer').readUIntBE(0, 6)
 }
 
 function workerOf({ requester, address }: Caller): Worker {
