@@ -437,11 +437,13 @@ export {
   RATE_PER_MS_MAX,
   type Rate,
   rateField,
+  storedRate,
   tooSmallRateText,
   uncountedChargeWarning,
   validateRate,
   withCost,
   withCosts,
+  withStoredRates,
 } from './settings/rate.js'
 export {
   completeScheduleSettings,

@@ -1,5 +1,5 @@
 import { durationText, type GroupInfo, type SomeGroupSettings } from '@gomq/api'
-import { deadLetterTopicOf, isBudget, isOfQueue } from '@gomq/protocol'
+import { deadLetterTopicOf, isOfQueue, isQuota } from '@gomq/protocol'
 import { COUNT, DURATION, type Unit } from '../amounts.js'
 import { amountOf, type Fields, type Setting } from './setting.js'
 
@@ -33,7 +33,7 @@ const SETTINGS: Settings = {
   },
   rate: {
     title: 'Rate',
-    hint: 'Starts are spread evenly, unless you allow a burst. With a cost per job, the limit counts cost.',
+    hint: 'By default, starts are spread evenly over a period of up to an hour, and a longer limit can be used at once. With a cost per job, the limit counts cost.',
     read: (fields, { rate }) => readRate(fields, 'Rate', 'rate', rate),
   },
   ratePerSec: {
@@ -129,10 +129,14 @@ export function readRate(fields: Fields, name: string, path: string, stored: Rat
   if (count === false) return false
   const perMs = fields.at(`${path}.perMs`).duration(`${name} period`, stored?.perMs ?? 1000)!
   fields.at(`${path}.burst`)
-  // The field of a budget is empty, so that its burst follows its count.
-  const burst = isBudget(stored)
-    ? (fields.count(`${name} burst`, undefined, unit, 'the whole limit') ?? count)
-    : fields.count(`${name} burst`, stored?.burst, unit, 'none')
+  // The field of a quota that may be used at once is empty, so that its burst follows its count.
+  const isWhole = stored != null && isQuota(stored) && stored.burst === stored.count
+  const burst = fields.count(
+    `${name} burst`,
+    isWhole ? undefined : stored?.burst,
+    unit,
+    isWhole ? 'the whole limit' : 'default',
+  )
   return {
     count,
     perMs,

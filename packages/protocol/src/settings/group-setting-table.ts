@@ -235,7 +235,7 @@ export const GROUP_SETTINGS: {
     kind: 'rate',
     default: undefined,
     flag: 'rate',
-    text: 'rate limit: maximum deliveries or cost per period, spread evenly',
+    text: 'rate limit: maximum deliveries or cost per period',
   },
   tenants: {
     slot: 16,

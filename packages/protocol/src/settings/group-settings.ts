@@ -29,7 +29,15 @@ import {
 } from './group-setting-table.js'
 import { fromKeepField, type KeepSettings, keepField, queueKeep, validateKeep } from './keep.js'
 import { changedLabels, fromLabelsField, type LabelChanges, labelsField } from './labels.js'
-import { fromRateField, type Rate, rateField, validateRate, withCosts, withFittingCosts } from './rate.js'
+import {
+  fromRateField,
+  type Rate,
+  rateField,
+  validateRate,
+  withCosts,
+  withFittingCosts,
+  withStoredRates,
+} from './rate.js'
 import { impliedLabels } from './sqs-labels.js'
 import { checkTenantsFit, fromTenantsField, type TenantSettings, tenantsField, validateTenants } from './tenants.js'
 
@@ -260,7 +268,7 @@ export function fromGroupFields(values: readonly unknown[]): GroupSettingsPart {
 
 /** Decodes the settings in a record of the log. A setting that is newer than the record has its default. */
 export function storedGroupSettings(values: readonly unknown[]): GroupSettings {
-  const part = fromGroupFields(values)
+  const part = withStoredRates(fromGroupFields(values))
   return definedSettings((setting, name) => part[name] ?? setting.default) as GroupSettings
 }
 

@@ -14,16 +14,16 @@ export const COST_PER_JOB_MAX = 1_000_000_000
 /** The highest `count` of a rate that counts cost, and the most that one attempt is charged. Sums stay exact. */
 export const COST_MAX: number = GROUP_IN_WORK_MAX * COST_PER_JOB_MAX
 
-/** At most `count` deliveries, or so much cost, in any stretch of `perMs` milliseconds, spread evenly. */
+/** At most `count` deliveries, or so much cost, in any stretch of `perMs` milliseconds. */
 export interface Rate {
   /** 1 to 1,000,000 deliveries. With `costPerJob`: the cost of 1 to 1,000,000 starts. */
   readonly count: number
   /** 1 to 2,678,400,000, which is 31 days. */
   readonly perMs: number
   /**
-   * How much of `count` may be used at once. What is not used is saved up for the next burst. A restart or a new
-   * leader still counts the deliveries before it. With a `perMs` up to an hour it has none saved. A quota that
-   * replaces a budget, and leaves out both this and `costPerJob`, has its `count` as its burst.
+   * How much of `count` may be used at once. By default all of it if `perMs` is above an hour, and otherwise
+   * deliveries are spread evenly. What is not used is saved up for the next burst. A restart or a new leader still
+   * counts the deliveries before it. With a `perMs` up to an hour it has none saved.
    */
   readonly burst?: number | undefined
   /**
@@ -70,10 +70,19 @@ export function withCost<R extends WithRates['rate']>(rate: R, inherited: number
   return (costPerJob === 0 ? rest : { ...rest, costPerJob }) as R
 }
 
-/** Like {@link withCost}. A quota without a burst that inherits the `costPerJob` of a budget is a budget too. */
+/** Like {@link withCost}. A quota may be used at once unless it has a burst. */
 export function inheriting(rate: Rate, replaced: Rate | undefined): Rate {
-  const staysBudget = isBudget(replaced) && isQuota(rate) && rate.costPerJob == null && rate.burst == null
-  return withCost(staysBudget ? { ...rate, burst: rate.count } : rate, replaced?.costPerJob)
+  return withCost(isQuota(rate) ? { ...rate, burst: rate.burst ?? rate.count } : rate, replaced?.costPerJob)
+}
+
+/** A rate from the log. Releases before 0.14.0 stored a quota without a burst, and spread it evenly. */
+export function storedRate<R extends Rate | false>(rate: R): R {
+  return rate && isQuota(rate) ? { ...rate, burst: rate.burst ?? rate.costPerJob ?? 1 } : rate
+}
+
+/** Settings from the log, with {@link storedRate} for each rate. */
+export function withStoredRates<S extends WithRates>(settings: S): S {
+  return mapRates(settings, undefined, storedRate)
 }
 
 /** Settings whose rates are {@link inheriting} from those in `known`. */

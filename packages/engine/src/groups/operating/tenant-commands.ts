@@ -3,7 +3,6 @@ import {
   baseOffsetOf,
   GomqError,
   inheriting,
-  isBudget,
   isOfQueue,
   namedGroup,
   nounsOf,
@@ -126,17 +125,12 @@ export class TenantCommands {
     })
   }
 
-  /**
-   * A tenant's new rate counts cost if the rate that it replaces, or that of all tenants, does. A budget's burst
-   * follows its count, also if the change repeats the old burst.
-   */
+  /** A tenant's new rate counts cost if the rate that it replaces, or that of all tenants, does. */
   #withInherited(name: string, known: OwnLimits, change: TenantChange): TenantChange {
     if (!change.rate) return change
     const ofAll = this.#groups.records.latest(name)?.settings.tenants?.rate
     const replaced = known.rate && known.rate.costPerJob !== undefined ? known.rate : ofAll
-    const rate = inheriting(change.rate, replaced)
-    const isBehind = isBudget(replaced) && rate.burst === replaced!.burst && isBudget({ ...rate, burst: rate.count })
-    return { ...change, rate: isBehind ? { ...rate, burst: rate.count } : rate }
+    return { ...change, rate: inheriting(change.rate, replaced) }
   }
 
   /**

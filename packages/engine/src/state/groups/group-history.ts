@@ -8,6 +8,7 @@ import {
   mapGroupSettings,
   GROUP_STATE_SLOTS as SLOTS,
   toGroupFields,
+  withStoredRates,
 } from '@gomq/protocol'
 import type { FormerTopics } from './former-topics.js'
 import { fromStoredPeriods, storedPeriods, type TopicPeriod } from './topic-periods.js'
@@ -169,7 +170,12 @@ export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | unde
     ...(isProvisional && { isProvisional }),
     ...(mergedLimits && { mergedLimits }),
     ...(pins && {
-      pins: pins.map(([setting, by, atMs, covered]) => ({ setting, by, atMs, covered: partIn(covered) })),
+      pins: pins.map(([setting, by, atMs, covered]) => ({
+        setting,
+        by,
+        atMs,
+        covered: withStoredRates(partIn(covered)),
+      })),
     }),
   }
 }

@@ -1,4 +1,4 @@
-import { decodeMsgpack, encodeMsgpack, fromRateField, type Rate, rateField } from '@gomq/protocol'
+import { decodeMsgpack, encodeMsgpack, fromRateField, type Rate, rateField, storedRate } from '@gomq/protocol'
 import { Deadlines } from '../../collections/deadlines.js'
 import type { Feature, RecordBody, RecordFormats, SnapshotPart } from '../feature.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
@@ -39,7 +39,7 @@ const FORMATS: RecordFormats<TenantRecord> = {
       tenant,
       inWorkMax,
       isPaused,
-      rate: rate === null ? null : fromRateField(rate),
+      rate: rate === null ? null : storedRate(fromRateField(rate)),
     }),
   },
   pauses: {
