@@ -60,7 +60,9 @@ export { CommittedState } from './state/committed-state.js'
 export type { Schedule } from './state/delays/schedules.js'
 export type { EngineStatName } from './state/engine-stats.js'
 export type { GroupHistory } from './state/groups/group-history.js'
+export { ownKeepMsOf, topicInForce } from './state/groups/job-defaults.js'
 export { mergedLimitsOf } from './state/groups/merged-limits.js'
+export { ignoredOf } from './state/groups/setting-authors.js'
 export {
   coveredSettings,
   declaredSettings,

@@ -143,7 +143,18 @@ export { CANCEL_REASONS, jobErrorText } from './jobs/cancel-reasons.js'
 export { COPY_HEADERS } from './jobs/copy-headers.js'
 export { CHILD_FAILURE_RULES, type StoppingRule, stoppingRuleOf } from './jobs/flows.js'
 export { missingResultError, type PackedResult, packResult } from './jobs/job-result.js'
-export { jobTopicOf, jobTraitsOf, promotedTopicOf, shortTopicOf, validateJobTopic } from './jobs/job-topics.js'
+export {
+  hasJobDefaults,
+  type JobDefaults,
+  jobTopicOf,
+  jobTraitsOf,
+  promotedTopicOf,
+  shortTopicOf,
+  splitJobDefaults,
+  validateJobTopic,
+  withJobDefaults,
+  withPriority,
+} from './jobs/job-topics.js'
 export {
   JOB_KIND_BYTES_MAX,
   JOB_TIMEOUT_MS_MAX,
@@ -422,7 +433,7 @@ export {
   validateRetry,
   validateRetryDelay,
 } from './settings/group-settings.js'
-export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, validateKeep } from './settings/keep.js'
+export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, QUEUE_KEEPS_DONE, validateKeep } from './settings/keep.js'
 export { changedLabels, LABELS_LENGTH_MAX, LABELS_MAX } from './settings/labels.js'
 export { refuseZeroLimits, withZeroForNone, type ZeroForNone } from './settings/no-limit.js'
 export { PINNABLE_SETTINGS, type PinChange, pinNameOf, pinNamesIn, validatePinNames } from './settings/pin-names.js'

@@ -1,6 +1,14 @@
 import type { CommittedState } from '@gomq/engine'
-import { isPostponement, storedWaitOf, suspensionOf } from '@gomq/engine'
-import { type JobState, type JobTraits, jobTraitsOf, queueOf, type StoppingRule } from '@gomq/protocol'
+import { isPostponement, ownKeepMsOf, storedWaitOf, suspensionOf, topicInForce } from '@gomq/engine'
+import {
+  JOB_KEEP_MS_MAX,
+  JOB_KEEP_MS_MIN,
+  type JobState,
+  type JobTraits,
+  jobTraitsOf,
+  queueOf,
+  type StoppingRule,
+} from '@gomq/protocol'
 
 /** What an exported line says about the job of a queue, besides its message. */
 export interface ExportedJob extends JobTraits {
@@ -41,13 +49,15 @@ export function exportedJobAt(state: CommittedState, offset: number, nowMs: numb
   const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.rowIdAt(offset))
   if (row === undefined || (row.offset !== offset && row.offset !== row.rowId)) return undefined
   const { rowId, attributes, stage, name, wait } = row
+  const queue = state.groups.get(attributes.group)
+  const keepMs = ownKeepMsOf(queue, attributes)
   const job = {
     queue: queueOf(attributes.group)!,
     id: jobs.idOf(rowId)!,
     state: stage,
-    ...jobTraitsOf(attributes.topic),
+    ...jobTraitsOf(topicInForce(queue, attributes.topic)),
     unique: name,
-    keepMs: attributes.keepMs || undefined,
+    keepMs: keepMs === 0 ? undefined : Math.min(Math.max(keepMs, JOB_KEEP_MS_MIN), JOB_KEEP_MS_MAX),
     // A parent with a rule goes on without the children that were removed.
     after: wait?.after.flatMap((child) => jobs.idOf(child) ?? (wait.onChildFailure ? [] : '')),
     duplicates: wait?.borrowed?.flatMap((child) => jobs.idOf(child) ?? []),

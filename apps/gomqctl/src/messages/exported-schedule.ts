@@ -1,6 +1,17 @@
-import type { GomqClient, ScheduleOptions } from '@gomq/client'
+import type { GomqClient, QueueOptions, ScheduleOptions } from '@gomq/client'
 import type { Schedule } from '@gomq/engine'
-import { hasNextRun, isOfQueue, jobTraitsOf, laneOf, qosOf, queueOf, topicOf, ttlMsOf } from '@gomq/protocol'
+import {
+  hasNextRun,
+  isOfQueue,
+  type JobDefaults,
+  jobTraitsOf,
+  laneOf,
+  qosOf,
+  queueOf,
+  splitJobDefaults,
+  topicOf,
+  ttlMsOf,
+} from '@gomq/protocol'
 import { type ExportedContent, exportedContent, importedContent } from './exported-message.js'
 import { type StoredRecord, storedRecordsOf } from './stored-records.js'
 
@@ -13,12 +24,14 @@ export interface ExportedSchedule extends ExportedContent {
   readonly topic: string
   readonly qos: 1 | 2
   readonly ttlMs?: number
+  /** What its producer has given to its jobs. */
+  readonly jobDefaults?: JobDefaults
 }
 
 /** Undefined for a schedule that has ended. */
 export function exportedSchedule(schedule: Schedule): ExportedSchedule | undefined {
   if (!hasNextRun({ ...schedule, isPaused: false })) return undefined
-  const { name, settings, isPaused, message, nextMs, runCount = 0 } = schedule
+  const { name, settings, isPaused, message, nextMs, runCount = 0, jobDefaults } = schedule
   const { everyMs, maxRuns } = settings
   const startAt = everyMs === null && settings.startAt === undefined ? null : nextMs
   const remaining = { ...settings, startAt, maxRuns: maxRuns === undefined ? null : maxRuns - runCount }
@@ -30,6 +43,7 @@ export function exportedSchedule(schedule: Schedule): ExportedSchedule | undefin
     topic: topicOf(message),
     qos: qosOf(message) as 1 | 2,
     ...(ttlMsOf(message) > 0 && { ttlMs: ttlMsOf(message) }),
+    ...(jobDefaults && { jobDefaults: splitJobDefaults(jobDefaults).defaults }),
     ...exportedContent(record as StoredRecord),
   }
 }
@@ -47,7 +61,11 @@ export async function importSchedule(mq: GomqClient, schedule: ExportedSchedule)
   if (isOfQueue(topic)) {
     const queue = queueOf(laneOf(topic))!
     const when = { ...settings, skipWhileOpen: settings.skipWhileOpen !== undefined }
-    await mq.queue(queue).schedule(name.slice(`${queue}#`.length), when, value, { ...jobTraitsOf(topic), ...options })
+    const { keepMs, ...defaults } = schedule.jobDefaults ?? {}
+    const own = { ...defaults, ...(keepMs !== undefined && { keep: { done: { ms: keepMs } } }) }
+    await mq
+      .queue(queue, own as QueueOptions)
+      .schedule(name.slice(`${queue}#`.length), when, value, { ...jobTraitsOf(topic), ...options })
   } else await mq.schedule(name, settings, topic, value, { qos, ...options })
   if (isPaused) await mq.schedules.pause(name)
 }

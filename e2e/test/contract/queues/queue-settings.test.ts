@@ -9,7 +9,7 @@ test('a change of keep leaves the other limits of a queue as they are', async ()
   const { groups } = admin(mq)
   const keep = async () => (await groups.get('$queues/q')).keep
   const done = { count: 500_000, ms: 720 * HOUR_MS }
-  await mq.queue('q', { keep: { done, dead: { count: 100 } } }).add(1)
+  await mq.queue('q').set({ keep: { done, dead: { count: 100 } } })
   await groups.set('$queues/q', { keep: { dead: { count: 50 } } })
   expect(await keep()).toEqual({ done, dead: { count: 50 } })
   await mq.queue('q', { keep: { dead: { ms: HOUR_MS } } }).work(() => {}).ready
@@ -31,7 +31,7 @@ test('a producer applies each setting that nobody has stated, also over HTTP and
   await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
   expect(await job.status()).toMatchObject({ attempt: 1 })
   await jobs.addToQueue({ queue: 'q', body: 2, settings: { inWorkMax: 3, maxAttempts: 2, ackTimeoutMs: 5_000 } })
-  expect(texts).toEqual([expect.stringContaining('keeps its ackTimeoutMs, maxAttempts')])
+  expect(texts).toEqual([expect.stringContaining('keeps its ackTimeoutMs, because')])
   const splitter = mq.queue('splitter')
   splitter.work(async (own) => {
     const tx = mq.transaction()
@@ -40,11 +40,51 @@ test('a producer applies each setting that nobody has stated, also over HTTP and
   })
   await (await splitter.add(0)).result()
   expect(await groups.get('$queues/q')).toMatchObject({
-    maxAttempts: 1,
+    maxAttempts: 10,
     inWorkMax: 3,
     ackTimeoutMs: 30_000,
     events: true,
   })
+})
+
+test("a producer's attempts stay with its own jobs on every path, until an operator states the queue's", async () => {
+  const { mq } = await queueWorld()
+  const { jobs, schedules } = admin(mq)
+  const [plain, once, twice] = [mq.queue('q'), mq.queue('q', { maxAttempts: 1 }), mq.queue('q', { maxAttempts: 2 })]
+  // These calls share a transaction.
+  await Promise.all([once.add('once'), plain.add('plain'), twice.add('twice'), twice.add('own', { maxAttempts: 3 })])
+  await twice.addAll([{ value: 'bulk' }, { value: 'delayed bulk', priority: 2, delayMs: HOUR_MS }])
+  await jobs.addAll({
+    queue: 'q',
+    jobs: [{ body: 'http' }, { body: 'http kind', kind: 'k' }],
+    settings: { maxAttempts: 4 },
+  })
+  await once.schedule('client', { everyMs: HOUR_MS }, 'schedule')
+  await schedules.set('http', { queue: 'q', everyMs: HOUR_MS, body: 'http schedule', settings: { maxAttempts: 5 } })
+  await schedules.set('http', { queue: 'q', everyMs: 2 * HOUR_MS, body: 'http schedule', pin: true })
+  for (const name of ['client', 'http']) await plain.schedules.run(name)
+  const attempts = async () =>
+    Object.fromEntries((await Array.fromAsync(plain.jobs())).map(({ value, maxAttempts }) => [value, maxAttempts]))
+  const given = {
+    once: 1,
+    plain: 10,
+    twice: 2,
+    own: 3,
+    bulk: 2,
+    'delayed bulk': 2,
+    http: 4,
+    'http kind': 4,
+    schedule: 1,
+    'http schedule': 5,
+  }
+  expect(await attempts()).toEqual(given)
+
+  await plain.set({ maxAttempts: 20 })
+  const overruled = Object.fromEntries(Object.keys(given).map((value) => [value, value === 'own' ? 3 : 20]))
+  expect(await attempts()).toEqual(overruled)
+  const told: Record<string, number> = {}
+  plain.work((job) => void (told[String(job.value)] = job.maxAttempts))
+  await expect.poll(() => ({ ...told, 'delayed bulk': 20 })).toEqual(overruled)
 })
 
 test('a deleted queue takes its schedules with it, and no others', async () => {
@@ -109,6 +149,7 @@ test('a program is warned once of each setting that is not in force', async () =
   await queue.add(3)
   expect(texts).toEqual([])
   for (const value of [1, 2]) await mq.queue('a', { maxAttempts: 1 }).add(value)
+  await mq.queue('a').set({ inWorkMax: 1 })
   await mq.queue('a', { inWorkMax: 2 }).schedule('s', { everyMs: HOUR_MS }, 1)
   await admin(mq).groups.set('$queues/a', { tenants: false })
   await expect

@@ -85,28 +85,21 @@ program("a producer's single attempt holds although the worker has started first
   expect(charged, 'charges').toBe(1)
 })
 
-program(
-  'the next release of a producer lowers the attempts of its jobs',
-  { knownFault: { reason: 'the first producer to state a setting decides it for ever', shows: 'charges: expected 2' } },
-  async ({ queue, connect }) => {
-    const charges = queue('charges')
-    let charged = 0
-    await charges.work((job) => {
-      if (job.value === 'second order' && ++charged === 1) throw new Error('the answer of the bank is lost')
-    }).ready
+program('the next release of a producer lowers the attempts of its jobs', async ({ queue, connect }) => {
+  const charges = queue('charges')
+  let charged = 0
+  await charges.work((job) => {
+    if (job.value === 'second order' && ++charged === 1) throw new Error('the answer of the bank is lost')
+  }).ready
 
-    await (await connect()).queue(charges.name, { maxAttempts: 5 }).add('first order')
-    await (await connect()).queue(charges.name, { maxAttempts: 1 }).add('second order')
-    await charges.whenEmpty()
-    expect(charged, 'charges').toBe(1)
-  },
-)
-
-const SETTINGS_FOR_ALL = "a producer's settings apply to the jobs of others"
+  await (await connect()).queue(charges.name, { maxAttempts: 5 }).add('first order')
+  await (await connect()).queue(charges.name, { maxAttempts: 1 }).add('second order')
+  await charges.whenEmpty()
+  expect(charged, 'charges').toBe(1)
+})
 
 program(
   'a script that adds a job with one attempt leaves the retries of other jobs alone',
-  { knownFault: { reason: SETTINGS_FOR_ALL, shows: '{ done: 1, dead: 3 }' } },
   async ({ queue, connect }) => {
     const hooks = queue('hooks')
     const script = gate()
@@ -124,7 +117,6 @@ program(
 
 program(
   'a script that keeps none of its failed jobs leaves the dead jobs of others alone',
-  { knownFault: { reason: SETTINGS_FOR_ALL, shows: 'dead invoices: expected +0' } },
   async ({ queue, connect }) => {
     const removeOnFail = { keep: { dead: { count: 0 } } }
     const [invoices, drafts] = [queue('invoices'), queue('drafts', removeOnFail)]
@@ -140,16 +132,12 @@ program(
   },
 )
 
-program(
-  'a plan of five exports a day runs three at once',
-  { knownFault: { reason: 'a daily quota is spread over the day', shows: 'exports: expected 1' } },
-  async ({ queue }) => {
-    const exports = queue('exports', { rate: { count: 5, perMs: DAY_MS } })
-    let runs = 0
-    await exports.work(() => void runs++).ready
+program('a plan of five exports a day runs three at once', async ({ queue }) => {
+  const exports = queue('exports', { rate: { count: 5, perMs: DAY_MS } })
+  let runs = 0
+  await exports.work(() => void runs++).ready
 
-    await exports.addAll(backlog(3))
-    await untilStill(() => runs, remoteCall(queue))
-    expect(runs, 'exports').toBe(3)
-  },
-)
+  await exports.addAll(backlog(3))
+  await untilStill(() => runs, remoteCall(queue))
+  expect(runs, 'exports').toBe(3)
+})

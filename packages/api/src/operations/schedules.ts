@@ -15,7 +15,7 @@ import type { Converted, Operation } from '../operation.js'
 import { type Amount, amount } from '../parts/amount.js'
 import { queueName } from '../parts/group-fields.js'
 import { CONTENT_FIELDS, type MessageContent, type MessageTarget, TARGET_FIELDS } from '../parts/message-fields.js'
-import { TRAIT_FIELDS } from '../parts/new-job.js'
+import { QUEUE_SETTINGS, TRAIT_FIELDS, type WithQueueSettings } from '../parts/new-job.js'
 import { MESSAGE, type MessageJson } from '../parts/stored-message.js'
 import { boolean, count, list, literal, nullable, object, optional, type Shape, type Shapes, string } from '../shape.js'
 import { parseDuration } from '../units.js'
@@ -173,6 +173,7 @@ export interface ScheduleChange
   extends Omit<SomeSettings, 'everyMs' | 'startAt' | 'endAt' | 'maxRuns'>,
     Omit<MessageTarget, 'topic'>,
     Omit<MessageContent, 'body'>,
+    WithQueueSettings,
     JobTraits {
   readonly name: string
   /** Give this or `queue`. */
@@ -234,6 +235,7 @@ export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Checked<Sch
       'Instead of `topic`: each run enqueues a job in this queue, created if needed. The schedule is then named `queue#name`.',
     ),
     ...TRAIT_FIELDS,
+    settings: QUEUE_SETTINGS,
     ...CONTENT_FIELDS,
     body: { schema: CONTENT_FIELDS.body.schema, parse: CONTENT_FIELDS.body.parse },
     pin: oneOf([true, false], 'Pins the whole schedule. Without it, the parts that are pinned stay as they are.'),
@@ -247,7 +249,7 @@ export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Checked<Sch
 export interface ScheduleEdit
   extends Omit<
     ScheduleChange,
-    'version' | 'pin' | 'queue' | 'key' | 'headers' | 'body' | keyof JobTraits | keyof MessageTarget
+    'version' | 'pin' | 'queue' | 'settings' | 'key' | 'headers' | 'body' | keyof JobTraits | keyof MessageTarget
   > {
   /** The new value of the message. */
   readonly body?: unknown

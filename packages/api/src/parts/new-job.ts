@@ -156,7 +156,9 @@ export const QUEUE_SETTINGS: Field<NonNullable<WithQueueSettings['settings']>> =
     type: 'object',
     description: `Settings of the queue, as in \`PUT /v1/groups\`: ${Object.keys(SETTING_FIELDS)
       .map((name) => `\`${name}\``)
-      .join(', ')}. Each applies unless a worker, an operator or another producer has given it.`,
+      .join(
+        ', ',
+      )}. They are a producer's: \`maxAttempts\`, \`retry\` and \`keep.done.ms\` apply only to its own jobs, and none overrules a worker or an operator.`,
   },
   parse: (value, name) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -195,20 +195,6 @@ export function checkSetsGroup(
     for (const filter of change.filters === undefined ? (known?.filters ?? filters) : filters) principal.reads(filter)
 }
 
-/**
- * Checks the permission to make a queue with a topic for its dead letters. That topic gets the jobs of all users, so a
- * user who may only add jobs must not choose it.
- * @throws GomqError NOT_AUTHORIZED
- */
-export function checkCopiesJobs(principal: Principal, group: string, deadLetterTopic: string): void {
-  principal.publishes(deadLetterTopic)
-  if (principal.maySee(group)) return
-  throw new GomqError(
-    'NOT_AUTHORIZED',
-    `to make the queue ${JSON.stringify(queueOf(group))} with a deadLetterTopic, a user must be allowed to subscribe to it; leave the setting out here, and give it to the queue's worker`,
-  )
-}
-
 /** The error for a group that does not exist. */
 export function noSuchGroup(name: string): GomqError {
   const noun = nounsOf(name).group

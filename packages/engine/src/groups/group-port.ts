@@ -1,6 +1,7 @@
 import type {
   DecodedRecord,
   GroupSettingsPart,
+  JobDefaults,
   JobHolder,
   JobTraits,
   JobWaitFacts,
@@ -94,12 +95,14 @@ export interface MessagesOfGroup {
   /** For a check at rest: why nothing will move an unfinished message; undefined: something will. */
   whyStranded(topic: string, offset: number, nowMs: number): string | undefined
 
-  /** Makes the group of a queue unless it exists. @param principal  undefined: the broker itself */
+  /** Makes the group of a queue unless it exists, and applies a producer's settings. @param principal  undefined: the broker itself */
   makeQueue(
     settings: GroupSettingsPart & { readonly isProvisional?: boolean },
     principal: Principal | undefined,
     nowMs: number,
   ): void
+  /** Those of a producer's defaults that no worker or operator has overruled. */
+  defaultsInForce(defaults: JobDefaults): JobDefaults
   /** Changes settings as an operator, and makes the group if need be. It checks the permissions. */
   set(settings: GroupSettingsPart & PinChange, principal: Principal, reply: Reply<undefined>): void
   /** @throws GomqError NO_SUCH_GROUP, SUBSCRIPTION_IN_USE */

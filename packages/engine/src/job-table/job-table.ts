@@ -2,6 +2,7 @@ import {
   BLOCKED_DUE_MS,
   BoundedMap,
   type Crc32,
+  hasJobDefaults,
   invariant,
   isJobEnd,
   isOfQueue,
@@ -12,7 +13,9 @@ import { GROUPS_MAX, JOB_COPIES_MAX, PENDING_RESULTS_BYTES_MAX } from '../limits
 import type { Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
+import { topicInForce } from '../state/groups/job-defaults.js'
 import type { EarlyDrops } from '../state/jobs/early-drops.js'
+import type { JobAttributes } from '../state/jobs/job.js'
 import { afterStep, isOpen, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import type { DropperRecord } from '../state/jobs/job-droppers.js'
 import type { KeptLocation } from '../state/jobs/job-records.js'
@@ -76,6 +79,7 @@ interface PendingJob {
  */
 export class JobTable {
   readonly stored: Jobs
+  readonly #groups: CommittedState['groups']
   readonly states: JobStates
   readonly runs: PendingJobRuns
   /** @internal */
@@ -124,6 +128,7 @@ export class JobTable {
     const { jobs: stored, delays, earlyDrops } = state
     this.events = events
     this.stored = stored
+    this.#groups = state.groups
     this.parents = new JobParents(state, (rowId) => this.hasEnded(rowId))
     this.exclusive = new ExclusiveJobs({
       parents: this.parents,
@@ -206,6 +211,11 @@ export class JobTable {
   /** The job whose message is, or was, at this committed offset. */
   at(offset: number): JobRow | undefined {
     return this.stored.count === 0 ? undefined : this.get(this.stored.rowIdAt(offset))
+  }
+
+  /** The long topic of a job, with those of its defaults that no worker or operator has overruled. */
+  topicInForce({ group, topic }: JobAttributes): string {
+    return hasJobDefaults(topic) ? topicInForce(this.#groups.get(group), topic) : topic
   }
 
   /** The job of the group whose message is at this committed offset. */

@@ -482,6 +482,11 @@ export class Listing {
     return this.#context.state.groups.get(name)?.settings
   }
 
+  /** The settings of a group with their authors; undefined if there is none. It is quicker than {@link group}. */
+  settingsWithHistoryOf(name: string): Pick<GroupView, 'name' | 'settings' | 'isPaused' | 'history'> | undefined {
+    return this.#context.state.groups.get(name)
+  }
+
   /** Whether an operator has paused the group. */
   isPaused(name: string): boolean {
     return this.#context.state.groups.get(name)?.isPaused === true

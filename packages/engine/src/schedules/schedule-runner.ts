@@ -1,15 +1,20 @@
 import {
   completeScheduleSettings,
   GomqError,
+  type GroupSettingsPart,
+  hasJobDefaults,
   hasNextRun,
   isDelayed,
   isOfQueue,
+  jobTopicOf,
   laneOf,
   type ScheduleSettings,
   type ScheduleSettingsPart,
+  splitJobDefaults,
   topicOf,
   validateJobTopic,
   validateScheduleName,
+  withJobDefaults,
 } from '@gomq/protocol'
 import { mappedReply, type Reply, recordsOf } from '../calls/reply.js'
 import { Deadlines } from '../collections/deadlines.js'
@@ -24,6 +29,7 @@ import type { ScheduleContent } from '../state/delays/schedule-pin.js'
 import type { ScheduleProgress, ScheduleRecord } from '../state/delays/schedule-records.js'
 import type { Schedule } from '../state/delays/schedules.js'
 import { extraBytesOfSchedule } from '../state/delays/schedules.js'
+import { jobDefaultsIn } from '../state/groups/job-defaults.js'
 import { isByWrongClock, type NextRun, RunTimes } from '../time/run-times.js'
 import { CatchUp } from './catch-up.js'
 import { changedFields, droppedFields } from './dropped-fields.js'
@@ -47,6 +53,8 @@ export interface WantedSchedule {
   readonly settings: ScheduleSettingsPart
   /** A batch of one record. */
   readonly message: Uint8Array
+  /** For the schedule of a queue: the producer's settings. */
+  readonly queueSettings?: GroupSettingsPart | null | undefined
   /** Becomes the owner of a queue's schedule that is new, or is unchanged and has none. */
   readonly user?: string | undefined
   /** Given by an operator. Without it, the parts that are pinned stay as they are. */
@@ -136,7 +144,7 @@ export class ScheduleRunner {
    * @throws GomqError  the schedule was refused
    */
   put(
-    { name, settings: part, message: batch, user, pin }: WantedSchedule,
+    { name, settings: part, message: batch, queueSettings, user, pin }: WantedSchedule,
     connection: Connection | undefined,
     mayPublish: MayPublish,
     nowMs: number,
@@ -167,7 +175,8 @@ export class ScheduleRunner {
     // A user who changes a schedule without an owner must not lock out the program that has set it.
     const owner = known?.user ?? (known === undefined || isLike(known, wanted) ? user : undefined)
     const reply = onCommitted && mappedReply(onCommitted, (schedule: AnsweredSchedule) => ({ ...schedule, ...notes }))
-    this.#store(name, next, owner, nowMs, reply)
+    const jobDefaults = pin && !queueSettings ? known?.jobDefaults : storedDefaultsOf(topic, queueSettings)
+    this.#store(name, { ...next, jobDefaults }, owner, nowMs, reply)
   }
 
   /**
@@ -175,30 +184,34 @@ export class ScheduleRunner {
    * @throws GomqError  as {@link pause}
    */
   unpin(name: string, mayPublish: MayPublish, nowMs: number, onCommitted?: Reply<AnsweredSchedule>): void {
-    const { pin, user, settings } = this.#of(name, mayPublish)
+    const { pin, user, settings, jobDefaults } = this.#of(name, mayPublish)
     if (pin === undefined) return this.#whenSettled(name, onCommitted)
     const { message } = pin.declared
     mayPublish(topicOf(message), user)
     const declared = { settings: { ...pin.declared.settings, version: settings.version }, message }
-    this.#store(name, { ...declared, pin: undefined }, user, nowMs, onCommitted)
+    this.#store(name, { ...declared, pin: undefined, jobDefaults }, user, nowMs, onCommitted)
   }
 
   /** Stores the checked content of a schedule, unless it has that already. */
   #store(
     name: string,
-    content: PinnedContent,
+    content: PinnedContent & Pick<Schedule, 'jobDefaults'>,
     owner: string | undefined,
     nowMs: number,
     onCommitted: Reply<AnsweredSchedule> | undefined,
   ): void {
     const { reserve } = this.#context
-    const { settings, message, pin } = content
+    const { settings, message, pin, jobDefaults } = content
     const known = this.#find(name)
     const topic = topicOf(message)
     const user = isOfQueue(topic) ? owner : undefined
     const awaitsWorkers = (isOfQueue(topic) && settings.missed !== 'all') || undefined
     // A declaration keeps the list of pinned parts, and an operator's change makes a new one.
-    const isSame = known !== undefined && isLike(known, content) && pin?.parts === known.pin?.parts
+    const isSame =
+      known !== undefined &&
+      isLike(known, content) &&
+      pin?.parts === known.pin?.parts &&
+      jobDefaults === known.jobDefaults
     const isStored =
       user === known?.user &&
       awaitsWorkers === known?.awaitsWorkers &&
@@ -237,6 +250,7 @@ export class ScheduleRunner {
         offset,
         awaitsWorkers,
         pin,
+        ...(jobDefaults !== undefined && { jobDefaults }),
         ...(user !== undefined && { user }),
         ...(runCount !== undefined && { runCount }),
       },
@@ -416,7 +430,8 @@ export class ScheduleRunner {
     const jobId = isOfQueue(topicOf(schedule.message)) ? newJobId(options.random) : undefined
     const batch = messageOfRun(schedule.message, { ...run, jobId }, nowMs, options.crc32)
     this.#port.publishHandler.check(undefined, batch, undefined, true)
-    const job = jobId === undefined ? undefined : this.#port.jobs.addOwn(batch, jobId, nowMs)
+    const { defaults } = splitJobDefaults(schedule.jobDefaults ?? '')
+    const job = jobId === undefined ? undefined : this.#port.jobs.addOwn(batch, jobId, defaults, nowMs)
     const { name } = schedule
     const progress = progressOf({ ...next, publishedMs: run.dueMs, offset: queue.logEndOffset })
     const openOffsets = this.#openRuns(schedule)
@@ -568,6 +583,13 @@ function withKnownStart(settings: ScheduleSettings, known: Schedule | undefined,
   if (!isNow || everyMs === null || known?.settings.everyMs !== everyMs) return settings
   if (!hasNextRun({ ...known, isPaused: false }) || (known.settings.startAt ?? 0) > nowMs) return settings
   return { ...others, everyMs, ...(known.settings.startAt !== undefined && { startAt: known.settings.startAt }) }
+}
+
+/** See `Schedule.jobDefaults`. @throws GomqError INVALID_ARGUMENT */
+function storedDefaultsOf(topic: string, settings: GroupSettingsPart | null | undefined): string | undefined {
+  if (!settings || !isOfQueue(topic)) return undefined
+  const stored = withJobDefaults(jobTopicOf(laneOf(topic), {}), jobDefaultsIn(settings))
+  return hasJobDefaults(stored) ? stored : undefined
 }
 
 function hasTimesOf(known: ScheduleSettings, { cron, timeZone, everyMs, startAt }: ScheduleSettings): boolean {

@@ -8,7 +8,9 @@ import { GroupBench, type Handed, type JoinOptions } from './group-bench.js'
 export const CALLER = 9
 
 /** A job to add. Its message has the text `job <number>`. */
-export interface NewJob extends Partial<Pick<BatchJobs, 'group' | 'keepMs' | 'onChildFailure'>>, BatchShape {
+export interface NewJob
+  extends Partial<Pick<BatchJobs, 'group' | 'keepMs' | 'onChildFailure' | 'settings'>>,
+    BatchShape {
   readonly number: number
   readonly topic?: string
   readonly name?: string
@@ -57,15 +59,18 @@ export class JobBench extends GroupBench {
       ids: jobs.map(({ dedupeId, isReplacing = false }) =>
         dedupeId === undefined ? null : { ids: [dedupeId], dedupeMs: 60_000, isReplacing, callId: 1 },
       ),
-      jobs: jobs.map(({ number, group = 'g', keepMs = 60_000, name, after, laterParent, onChildFailure }) => ({
-        group,
-        keepMs,
-        onChildFailure,
-        ids: [idOf(number)],
-        names: name === undefined ? null : [name],
-        after: after?.map(idOf) ?? null,
-        ...(laterParent && { laterParent: idOf(laterParent) }),
-      })),
+      jobs: jobs.map(
+        ({ number, group = 'g', keepMs = 60_000, name, after, laterParent, onChildFailure, settings }) => ({
+          group,
+          settings,
+          keepMs,
+          onChildFailure,
+          ids: [idOf(number)],
+          names: name === undefined ? null : [name],
+          after: after?.map(idOf) ?? null,
+          ...(laterParent && { laterParent: idOf(laterParent) }),
+        }),
+      ),
     })
     return requestId
   }

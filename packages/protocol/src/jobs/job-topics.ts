@@ -9,6 +9,9 @@ const IN_CHECK_ORDER = [...JOB_TRAITS.filter(({ isText }) => !isText), ...JOB_TR
 const IN_TOPIC_ORDER = [...JOB_TRAITS].sort((a, b) => a.position - b.position)
 const RARE_TRAITS = IN_TOPIC_ORDER.slice(TRAIT_TABLE.kind.position + 1)
 
+/** The level of a long topic that marks its defaults. No trait may take this position. */
+const DEFAULTS_POSITION = 6
+
 const NO_TRAITS: JobTraits = {}
 const KNOWN = new BoundedMap<string, JobTraits>(4_096)
 /** The group of each topic that was found valid. */
@@ -45,9 +48,8 @@ export function shortTopicOf(topic: string): string {
  * than the running job, so that a tree of jobs runs depth first.
  */
 export function promotedTopicOf(topic: string, runningPriority: number): string {
-  const at = shortTopicOf(topic).length - 1
   const least = Math.min(runningPriority + 1, GROUP_PRIORITY_MAX)
-  return `${topic.slice(0, at)}${Math.max(Number(topic[at]), least)}${topic.slice(at + 1)}`
+  return withPriority(topic, Math.max(Number(shortTopicOf(topic).at(-1)), least))
 }
 
 /** The traits in a topic that {@link jobTopicOf} has made; none for any other topic. */
@@ -68,6 +70,71 @@ export function validateJobTopic(group: string, topic: string): void {
   )
 }
 
+/** The settings that a producer gives its own jobs. Those of a worker or an operator win over them. */
+export interface JobDefaults extends Pick<JobTraits, 'maxAttempts' | 'retry'> {
+  /** The producer's `keep.done.ms`. */
+  readonly keepMs?: number | undefined
+}
+
+/**
+ * Adds defaults to a long topic, as far as the job has no such traits. They stand in the places of those traits, so a
+ * broker of release 0.13.0 obeys them too. One more level tells them apart, and has `keepMs`. Only a topic with
+ * defaults ends with a slash.
+ *
+ *     $queues/emails/$0///3///a/                maxAttempts is a default
+ *     $queues/emails/$0///3/500//r3600000/      maxAttempts is the job's own; retry and keepMs are defaults
+ *
+ * @throws GomqError INVALID_ARGUMENT
+ */
+export function withJobDefaults(topic: string, { maxAttempts, retry, keepMs }: JobDefaults): string {
+  if ((maxAttempts ?? retry ?? keepMs) === undefined) return topic
+  const [group, texts] = levelsOf(topic)
+  let marks = ''
+  if (maxAttempts !== undefined && !texts[TRAIT_TABLE.maxAttempts.position]) {
+    texts[TRAIT_TABLE.maxAttempts.position] = TRAIT_TABLE.maxAttempts.encode(maxAttempts)
+    marks += 'a'
+  }
+  if (retry !== undefined && !texts[TRAIT_TABLE.retry.position]) {
+    texts[TRAIT_TABLE.retry.position] = TRAIT_TABLE.retry.encode(retry)
+    marks += 'r'
+  }
+  texts[DEFAULTS_POSITION] = marks + (keepMs ?? '')
+  return texts[DEFAULTS_POSITION] === '' ? topic : `${group}/$${texts.join('/')}/`
+}
+
+/** Whether {@link withJobDefaults} has added something to a long topic. */
+export function hasJobDefaults(topic: string): boolean {
+  return topic.endsWith('/') && isOfQueue(topic)
+}
+
+/** The reverse of {@link withJobDefaults}: the topic as the job was added, and its defaults. */
+export function splitJobDefaults(topic: string): { readonly own: string; readonly defaults: JobDefaults } {
+  if (!hasJobDefaults(topic)) return { own: topic, defaults: {} }
+  const [group, texts] = levelsOf(topic)
+  const [, attemptsMark, retryMark, keepMs] = /^(a)?(r)?(\d+)?/.exec(texts[DEFAULTS_POSITION]!)!
+  const { maxAttempts, retry, ...others } = jobTraitsOf(topic)
+  return {
+    own: jobTopicOf(group, { ...others, ...(!attemptsMark && { maxAttempts }), ...(!retryMark && { retry }) }),
+    defaults: {
+      ...(attemptsMark && { maxAttempts }),
+      ...(retryMark && { retry }),
+      ...(keepMs && { keepMs: Number(keepMs) }),
+    },
+  }
+}
+
+/** A long topic with another priority. @throws GomqError INVALID_ARGUMENT */
+export function withPriority(topic: string, priority: number): string {
+  const at = shortTopicOf(topic).length - 1
+  return `${topic.slice(0, at)}${TRAIT_TABLE.priority.encode(priority)}${topic.slice(at + 1)}`
+}
+
+/** The group of a long topic, and its levels from the priority on. */
+function levelsOf(topic: string): [group: string, texts: string[]] {
+  const at = topic.indexOf('/$')
+  return [topic.slice(0, at), topic.slice(at + 2).split('/')]
+}
+
 function hasRareTrait(traits: JobTraits): boolean {
   for (const { of } of RARE_TRAITS) if (of(traits) != null) return true
   return false
@@ -83,7 +150,7 @@ function commonTopicOf(group: string, { priority, tenant, kind }: JobTraits): st
 }
 
 function parse(topic: string): JobTraits {
-  const texts = topic.slice(topic.indexOf('/$') + 2).split('/')
+  const [, texts] = levelsOf(topic)
   texts[0] ||= '0'
   const traits: Record<string, unknown> = {}
   for (const { name, position, decode } of IN_TOPIC_ORDER) {

@@ -34,7 +34,7 @@ export interface JobTraits {
 
 /** How a trait is checked and stored. */
 interface Trait<Value> {
-  /** Its level in the long topic, counted from the priority. Positions are stored: a new trait takes the next one. */
+  /** Its level in the long topic, counted from the priority. Positions are stored: a new trait takes 7, then 8. */
   readonly position: number
   /** Set for free text, which is checked after the other traits. */
   readonly isText?: true

@@ -127,7 +127,7 @@ export interface BatchJobs {
   readonly after: string[] | null
   /** Whether a name is taken only by a job that no worker has. So it can have one running and one waiting job. */
   readonly isUniqueWhileWaiting?: boolean | null | undefined
-  /** For a queue: the settings with which it is made if it does not exist. */
+  /** For a queue: the producer's settings. Nil: those of the queue's previous batch in the transaction, if any. */
   readonly settings?: GroupSettingsPart | null | undefined
   /** Whether a job is stored also while its name is taken, because an earlier log had it. Both jobs then hold it. */
   readonly sharesName?: boolean | null | undefined

@@ -1,8 +1,10 @@
 import { SCHEDULE_NAME_BYTES_MAX, TOPIC_BYTES_MAX } from '../limits.js'
 import type { Offset } from '../numbers.js'
+import type { GroupSettingsPart } from '../settings/group-settings.js'
 import { fromScheduleFields, type ScheduleSettingsPart, toScheduleFields } from '../settings/schedule-settings.js'
 import { type Call, callField } from './call.js'
 import { addedLater, bytes, type Field, integer, list, oneOf, refuseField, text, u32 } from './field.js'
+import { groupSettingsField } from './group-settings-field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
@@ -19,6 +21,8 @@ export interface SchedulePacket {
   readonly message: Uint8Array
   /** Makes the request safe to send again. */
   readonly call?: Call | null | undefined
+  /** For the schedule of a queue: the producer's settings, of which its jobs get their defaults. */
+  readonly queueSettings?: GroupSettingsPart | null | undefined
 }
 
 /** Lists schedules, or changes one. */
@@ -111,7 +115,14 @@ const counter = integer(0, Number.MAX_SAFE_INTEGER)
 /** Fields of SCHEDULE, in their order on the wire. */
 export const SCHEDULE: PacketTable<SchedulePacket> = {
   name: 'SCHEDULE',
-  fields: { requestId: u32, name, settings, message: bytes, call: addedLater(callField) },
+  fields: {
+    requestId: u32,
+    name,
+    settings,
+    message: bytes,
+    call: addedLater(callField),
+    queueSettings: addedLater(groupSettingsField),
+  },
 }
 
 /** Fields of SCHEDREQ, in their order on the wire. */

@@ -21,7 +21,7 @@ export interface KeepSettings {
 }
 
 /** The limits of a queue for jobs that are done or cancelled, as far as it names none. */
-const QUEUE_KEEPS_DONE: KeepLimit = { count: 100_000, ms: 86_400_000 }
+export const QUEUE_KEEPS_DONE: KeepLimit = { count: 100_000, ms: 86_400_000 }
 
 /** @throws GomqError INVALID_ARGUMENT */
 export function validateKeep(keep: KeepSettings): void {

@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest'
-import { jobTopicOf, jobTraitsOf } from '../../src/jobs/job-topics.js'
+import {
+  type JobDefaults,
+  jobTopicOf,
+  jobTraitsOf,
+  splitJobDefaults,
+  withJobDefaults,
+} from '../../src/jobs/job-topics.js'
 import { JOB_TRAITS, type JobTraits } from '../../src/jobs/job-trait-table.js'
 
 const GROUP = '$queues/emails'
@@ -20,4 +26,22 @@ test.each<[JobTraits, string]>([
 
 test('each trait has a position of its own, and none is skipped', () => {
   expect(new Set(JOB_TRAITS.map(({ position }) => position))).toEqual(new Set(JOB_TRAITS.keys()))
+})
+
+test.each<[JobTraits, JobDefaults, string, JobDefaults?]>([
+  [{ kind: 'a' }, {}, '$0//a'],
+  [{}, { maxAttempts: 3 }, '$0///3///a/'],
+  [{}, { keepMs: 0 }, '$0//////0/'],
+  [{ maxAttempts: 3 }, { maxAttempts: 5 }, '$0///3', {}],
+  [{ tenant: '$a', attemptTimeoutMs: 9 }, { maxAttempts: 1, retry: { firstMs: 1, maxMs: 2 } }, '$0/$a//1/1..2/9/ar/'],
+  [
+    { maxAttempts: 3 },
+    { maxAttempts: 5, retry: { delaysMs: [500] }, keepMs: 70 },
+    '$0///3/500//r70/',
+    { retry: { delaysMs: [500] }, keepMs: 70 },
+  ],
+])('a job with %j and the defaults %j has the stored topic %s', (traits, given, text, defaults = given) => {
+  const own = jobTopicOf(GROUP, traits)
+  expect(withJobDefaults(own, given)).toBe(`${GROUP}/${text}`)
+  expect(splitJobDefaults(`${GROUP}/${text}`)).toEqual({ own, defaults })
 })

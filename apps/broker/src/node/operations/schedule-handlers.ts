@@ -2,6 +2,7 @@ import { type CheckedInputOf, refuse, type ScheduleDetails } from '@gomq/api'
 import type { Schedule } from '@gomq/engine'
 import { type AnsweredSchedule, mayChangeSchedule, maySeeSchedule, scheduleGuard } from '@gomq/engine'
 import {
+  completeGroupSettings,
   GomqError,
   groupOfQueue,
   hasNextRun,
@@ -14,9 +15,11 @@ import {
   SCHEDULE_PARTS,
   scheduleOfQueue,
   topicOf,
+  withZeroForNone,
 } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
 import { authorOf } from './given-by.js'
+import { ignoredSettingsWarning } from './groups/unapplied-warning.js'
 import type { Handlers } from './handler.js'
 import { answerPage, nameOf, sortedAbove } from './listing-page.js'
 import { messageJson } from './messages/message-json.js'
@@ -58,16 +61,20 @@ export function scheduleHandlers(
         })
       }),
 
-    setSchedule: async ({ pin: isPinning, ...input }, caller) => {
-      const { requester, memory } = caller
+    setSchedule: async ({ pin: isPinning, settings: given, ...input }, caller) => {
+      const { requester, memory, warn } = caller
+      if (given && input.queue === undefined) refuse('only a queue takes settings; give queue in place of topic')
+      const queueSettings = given && withZeroForNone(given)
       const pin = isPinning ? { parts: SCHEDULE_PARTS, by: authorOf(caller) } : undefined
       const { name, cron, timeZone, everyMs, missed, skipWhileOpen, version, startAt, endAt, maxRuns, ...content } =
         withQueueResolved(input)
       const settings = { cron, timeZone, everyMs, missed, skipWhileOpen, version, startAt, endAt, maxRuns }
       const publish = parsePublish({ body: null, ...content }, messageBytesMax)
       checkPublisher(requester, publish, broker.users)
+      const group = laneOf(publish.topic)
+      if (queueSettings) completeGroupSettings(group, queueSettings)
       if (input.queue !== undefined)
-        await broker.command(({ groups }, nowMs) => groups.makeQueue(laneOf(publish.topic), {}, requester, nowMs))
+        await broker.command(({ groups }, nowMs) => groups.useQueue(group, queueSettings ?? {}, requester, nowMs))
       await passedRuns(broker)
       const message = toBatch(publish, NO_PRODUCER, broker.nowMs(), messageBytesMax)
       const outcomeOf = (schedule: AnsweredSchedule) => {
@@ -78,13 +85,16 @@ export function scheduleHandlers(
       }
       const { answer } = await storedChange(broker, memory, outcomeOf, ({ schedules }, nowMs, reply) =>
         schedules.put(
-          { name, settings, message, user: requester.user, pin },
+          { name, settings, message, queueSettings, user: requester.user, pin },
           undefined,
           scheduleGuard(requester, name),
           nowMs,
           reply,
         ),
       )
+      const ignored =
+        queueSettings && ignoredSettingsWarning(broker.listing.settingsWithHistoryOf(group), queueSettings)
+      if (ignored) warn?.(ignored)
       return answer
     },
 
@@ -116,7 +126,7 @@ export function scheduleHandlers(
 }
 
 /** Gives the schedule of a queue the name, topic and group that `queue.schedule()` gives it. */
-function withQueueResolved(input: CheckedInputOf<'setSchedule'>) {
+function withQueueResolved(input: Omit<CheckedInputOf<'setSchedule'>, 'settings'>) {
   const { queue, kind, priority, tenant, maxAttempts, attemptTimeoutMs, retry, ...change } = input
   const traits = { kind, priority, tenant, maxAttempts, attemptTimeoutMs, retry }
   if (queue === undefined) {

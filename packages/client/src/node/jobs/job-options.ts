@@ -78,7 +78,7 @@ export interface JobRequest {
   readonly isExclusive?: true | undefined
   /** @internal */
   readonly checkpoint?: Uint8Array | undefined
-  /** Only for a queue: the settings with which it is made. */
+  /** Only for a queue: the producer's settings. */
   readonly settings?: GroupSettingsPart | null | undefined
 }
 
@@ -114,7 +114,7 @@ Object.assign(QUEUE_JOB_RULES, JOB_RULES)
  * Checks the options of a job, and gives the job its id.
  *
  * @param commit  of the transaction that adds the job
- * @param queue   for the job of a queue: the settings with which that is made
+ * @param queue   for the job of a queue: the producer's settings
  * @returns the job, and the checked options for its message
  * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, NO_SUCH_JOB
  */

@@ -29,6 +29,8 @@ export interface BatchEntry extends Pick<PublishRequest, 'topic' | 'attributes' 
 /** The content of a {@link BatchEntry}. */
 export type EntryRecord = Omit<RecordInput, 'timestampDeltaMs'>
 
+type Settings = JobRequest['settings']
+
 /** A batch of a transaction that still takes messages. Either all of them are jobs, or none. */
 export class OpenBatch {
   readonly entries: BatchEntry[] = []
@@ -89,12 +91,13 @@ export class OpenBatch {
     return { ...newBatchIds(this.#dedupe, random), ids: this.entries.map(({ dedupe }) => dedupe?.dedupeId ?? '') }
   }
 
-  /** @param groups  those of the earlier batches; the call adds this one. Only a queue's first batch needs settings */
-  jobs(groups: Set<string>): BatchJobs | null {
+  /** @param earlier  by queue, the settings of its previous batch, which need not be repeated; the call updates it */
+  jobs(earlier: Map<string, Settings>): BatchJobs | null {
     if (this.#first.job === undefined) return null
     const { group, keepMs, after, laterParent, onChildFailure, borrowed, isExclusive, checkpoint } = this.#first.job
-    const settings = groups.has(group) ? undefined : this.#first.job.settings
-    groups.add(group)
+    const own = this.#first.job.settings
+    const settings = areEqual(own, earlier.get(group)) ? undefined : (own ?? {})
+    earlier.set(group, own)
     const { isUniqueWhileWaiting, sharesName } = this.#named ?? {}
     const ids = this.entries.map(({ job }) => job!.id)
     const names = this.#named === undefined ? null : this.entries.map(({ job }) => job!.name)
@@ -126,6 +129,7 @@ export class OpenBatch {
     const first = this.#first.job
     if (first === undefined || job === undefined) return first === job
     if (first.group !== job.group || first.after !== null || job.after !== null) return false
+    if (!areEqual(first.settings, job.settings)) return false
     if (first.isExclusive || job.isExclusive || first.checkpoint || job.checkpoint) return false
     const named = job.name === null ? job : (this.#named ?? job)
     return named.isUniqueWhileWaiting === job.isUniqueWhileWaiting && named.sharesName === job.sharesName
@@ -147,4 +151,8 @@ export class OpenBatch {
       delays: columnOf(entries.map(({ delay }) => delay)),
     }
   }
+}
+
+function areEqual(one: Settings, other: Settings): boolean {
+  return one === other || JSON.stringify(one ?? null) === JSON.stringify(other ?? null)
 }

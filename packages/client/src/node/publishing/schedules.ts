@@ -2,6 +2,7 @@ import {
   type Crc32,
   completeScheduleSettings,
   GomqError,
+  type GroupSettingsPart,
   hasNextRun,
   ignoredChange,
   isOfQueue,
@@ -183,6 +184,7 @@ export class Schedules {
     topic: string,
     value: unknown,
     given: ScheduledMessageOptions,
+    queueSettings?: GroupSettingsPart | null,
   ): Promise<Schedule> {
     validateScheduleName(name)
     refuseNames(TIMES_CALL, optionsObject(when), ['limit'], 'write maxRuns to limit the number of runs')
@@ -200,7 +202,13 @@ export class Schedules {
       'leave it out: each run is published once, and skipWhileOpen keeps runs from piling up',
     )
     const message = singleBatch(this.#port.encode(topic, value, options), this.#port.crc32)
-    const schedule = await this.#one({ type: PacketType.SCHEDULE, name: this.#prefix + name, settings, message })
+    const schedule = await this.#one({
+      type: PacketType.SCHEDULE,
+      name: this.#prefix + name,
+      settings,
+      message,
+      queueSettings,
+    })
     const warning = ignoredChange(version, schedule.settings.version ?? 0) ?? schedule.warning
     if (warning === undefined) return schedule
     warnOnce(`schedule ${name} ${warning}`, `the schedule ${JSON.stringify(name)}: ${warning}`)

@@ -69,9 +69,9 @@ export class TransactionBatches {
     const { crc32, keepsOrder } = this.#tools
     const batches = this.#open.map((each) => each.finish(crc32))
     if (batches.length > TRANSACTION_BATCHES_MAX && !keepsOrder && this.#unsortedMax > 0) return this.#again(batches, 0)
-    const groups = new Set<string>()
+    const settings = new Map()
     const ids = this.#open.map((each) => each.ids(this.#tools.random))
-    const jobs = this.#open.map((each) => each.jobs(groups))
+    const jobs = this.#open.map((each) => each.jobs(settings))
 
     const promoted = (runningPriority: number) => this.#again(batches, this.#unsortedMax, runningPriority)
     const orderNames = keepsOrder ? undefined : this.#orderNames

@@ -28,8 +28,8 @@ import { checkKinds, type JobKinds, schemaOfKind } from './job-kinds.js'
 type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'maxInterruptions' | 'retry' | 'inWorkMax'
 
 /**
- * The settings of a queue. The first `add` makes the queue with them. After that `queue.set` changes them, and so does
- * a worker when it starts. Those that are left out stay as they are.
+ * The settings of a queue. A worker applies them when it starts, and those that are left out stay as they are. A
+ * producer gives `maxAttempts`, `retry` and `keep.done.ms` only to its own jobs, and overrules no worker or operator.
  */
 export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   /**

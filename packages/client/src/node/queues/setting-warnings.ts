@@ -46,7 +46,7 @@ export class SettingWarnings {
             name,
             name === 'events'
               ? OTHER_EVENTS
-              : `has another ${name} value, and the one given to mq.queue is ignored, because a producer does not overwrite a setting; give the setting to the worker's program, or to queue.set`,
+              : `has another ${name} value, and the one given to mq.queue is ignored, because a producer may not change it; give the setting to the worker's program, or to queue.set`,
           )
     return answer
   }

@@ -166,7 +166,7 @@ export class JoinHandler {
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
       passedOver: (progress.passedOver ?? null) as Offset | null,
       mayFetchAhead: coordinator.notices.mayFetchAhead,
-      setByWorkers: group.history?.setBy?.workers.filter((setting) => !isPinned(group, setting)),
+      setByWorkers: group.history?.setBy?.workers.filter((each) => each !== 'keep.done.ms' && !isPinned(group, each)),
     })
     coordinator.join(member, lost.slice(2 * ACK_RANGES_MAX), packet.lastDispatchId ?? undefined)
     this.#consumerGroups.losses.notify(name)

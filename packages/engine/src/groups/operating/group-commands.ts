@@ -1,6 +1,4 @@
 import {
-  completeGroupSettings,
-  deadLetterTopicOf,
   GomqError,
   type GroupSettingsPart,
   nounsOf,
@@ -11,7 +9,7 @@ import {
   upgradeOfLabels,
   validateGroupName,
 } from '@gomq/protocol'
-import { checkCopiesJobs, noSuchGroup } from '../../access/group-access.js'
+import { noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import { offsetsOf } from '../../collections/flat-ranges.js'
@@ -22,9 +20,10 @@ import { withoutStatedDefaults } from '../../state/groups/group-defaults.js'
 import { historyOf, withTeamSettings } from '../../state/groups/group-history.js'
 import type { Group } from '../../state/groups/groups.js'
 import { withImpliedLimit, withMergedLimits } from '../../state/groups/merged-limits.js'
-import { unstatedIn, withAuthor } from '../../state/groups/setting-authors.js'
+import { withAuthor } from '../../state/groups/setting-authors.js'
 import { changeByOperator } from '../../state/groups/setting-pins.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
+import { ProducerSettings } from './producer-settings.js'
 import { type FindQueued, TenantCommands } from './tenant-commands.js'
 import { UnstartedCancelling } from './unstarted-cancelling.js'
 
@@ -36,7 +35,7 @@ export interface GroupChange extends GroupSettingsPart, PinChange {
   readonly by?: string | undefined
   /** Whether the author is a team, see `isTeamOf`. */
   readonly isByTeam?: boolean | undefined
-  /** Whether the settings came with the first use of a queue, and not from an operator. */
+  /** Whether the settings came with the use of a queue, and not from an operator. */
   readonly isImplicit?: boolean
   /** Only for a new queue; see `GroupHistory.isProvisional`. */
   readonly isProvisional?: boolean | undefined
@@ -56,6 +55,7 @@ export class GroupCommands {
   readonly tenants: TenantCommands
   readonly #context: EngineContext
   readonly #consumerGroups: ConsumerGroups
+  readonly #ofProducers = new ProducerSettings()
   readonly #unstarted: UnstartedCancelling
   readonly #removeSchedules: (group: string) => ScheduleChanges
 
@@ -135,45 +135,42 @@ export class GroupCommands {
   }
 
   /**
-   * Makes the group of a queue unless it exists, for a user who may add jobs. It is in the log before what follows.
-   * A provisional queue gets the settings as a new one does.
-   * @param principal  undefined: the broker itself
-   * @throws GomqError  as {@link put}; NOT_AUTHORIZED
+   * Makes the group of a queue unless it exists. It is in the log before what follows. A provisional queue gets the
+   * settings as a new one does.
+   * @throws GomqError  as {@link put}
    */
   makeQueue(
     name: string,
     settings: GroupSettingsPart & Pick<GroupChange, 'isProvisional'>,
-    principal: Principal | undefined,
     nowMs: number,
     by: string = settings.isProvisional ? 'a reader of its events' : 'its first job',
   ): void {
-    const { records } = this.#consumerGroups
-    const known = records.latestSettings(name)
-    if (known !== undefined && (!known.history?.isProvisional || settings.isProvisional)) return
-    if (
-      principal !== undefined &&
-      settings.deadLetterTopic != null &&
-      settings.deadLetterTopic !== deadLetterTopicOf(name)
-    )
-      checkCopiesJobs(principal, name, completeGroupSettings(name, settings).deadLetterTopic)
-    this.put(name, { ...settings, owner: null, by, isImplicit: true }, undefined, nowMs)
+    if (this.#isNew(name, settings.isProvisional))
+      this.put(name, { ...settings, owner: null, by, isImplicit: true }, undefined, nowMs)
   }
 
   /**
-   * Gives an existing queue those of a producer's settings that nobody has stated. They are in the log before what
-   * follows. A user who may only enqueue cannot have the jobs of others removed or copied.
+   * Like {@link makeQueue}, and gives the queue those of a producer's settings that it takes.
    * @throws GomqError  as {@link put}; NOT_AUTHORIZED
    */
-  addSettings(name: string, given: GroupSettingsPart, principal: Principal, nowMs: number): void {
-    const { records } = this.#consumerGroups
-    const known = records.latestSettings(name)
-    const unstated = unstatedIn(name, known!, { ...given, owner: null, labels: null })
-    if (Object.keys(unstated).length === 0 || !principal.mayPublish(name)) return
-    const { keep: _keep, deadLetterTopic, ...harmless } = unstated
-    const settings = principal.mayManage([name]) ? unstated : harmless
-    if (deadLetterTopic != null && settings === unstated) checkCopiesJobs(principal, name, deadLetterTopic)
-    if (Object.keys(settings).length > 0)
-      this.put(name, { ...settings, by: 'a producer', isImplicit: true }, undefined, nowMs)
+  useQueue(
+    name: string,
+    { isProvisional, ...given }: GroupSettingsPart & Pick<GroupChange, 'isProvisional'>,
+    principal: Principal,
+    nowMs: number,
+  ): void {
+    if (this.#isNew(name, isProvisional))
+      return this.makeQueue(name, { ...this.#ofProducers.ofNewQueue(name, given, principal), isProvisional }, nowMs)
+    if (isProvisional || Object.keys(given).length === 0) return
+    const known = this.#consumerGroups.records.latestSettings(name)!
+    const change = this.#ofProducers.takeChange(name, known, given, principal, nowMs)
+    if (Object.keys(change).length > 0)
+      this.put(name, { ...change, by: 'a producer', isImplicit: true }, undefined, nowMs)
+  }
+
+  #isNew(name: string, isProvisional: boolean | undefined): boolean {
+    const known = this.#consumerGroups.records.latestSettings(name)
+    return known === undefined || (known.history?.isProvisional === true && !isProvisional)
   }
 
   /** Corrects the queues of earlier releases. In 0.5.0 a change could turn off the order of keys. */
@@ -280,6 +277,7 @@ export class GroupCommands {
         `workers have taken ${nouns.message}s of the ${nouns.group} over HTTP; stop them and wait for their leases to end, or purge the ${nouns.group}, then remove it`,
       )
     const { records } = this.#consumerGroups
+    this.#ofProducers.handleDeleted(name)
     const schedules = this.#ownsMessages(name) ? this.#removeSchedules(name) : undefined
     records.change(name, [{ kind: 'forgetGroup', name }, ...(schedules?.records ?? [])], nowMs, onCommitted)
     if (schedules?.records.length)

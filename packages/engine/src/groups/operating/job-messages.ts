@@ -1,5 +1,5 @@
 import type { DecodedRecord, GroupSettingsPart, Offset, OffsetRanges } from '@gomq/protocol'
-import { type JobHolder, type ListedWorker, type PinChange, queueTopics } from '@gomq/protocol'
+import { type JobDefaults, type JobHolder, type ListedWorker, type PinChange, queueTopics } from '@gomq/protocol'
 import { checkSetsGroup, isTeamOf } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
@@ -10,6 +10,7 @@ import { CAUSES } from '../../records/causes.js'
 import { DEAD_LETTER_HEADERS } from '../../records/dead-letter.js'
 import { headerOf } from '../../records/stored-record.js'
 import { type GroupTopics, topicsOf } from '../../state/groups/group-topics.js'
+import { defaultsInForce } from '../../state/groups/job-defaults.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type {
@@ -170,14 +171,13 @@ export class JobMessages implements MessagesOfGroup {
       : undefined
   }
 
-  makeQueue(
-    settings: Parameters<GroupCommands['makeQueue']>[1],
-    principal: Principal | undefined,
-    nowMs: number,
-  ): void {
-    this.#commands.makeQueue(this.#name, { ...settings, labels: null }, principal, nowMs)
-    if (principal !== undefined && !settings.isProvisional && Object.keys(settings).length > 0)
-      this.#commands.addSettings(this.#name, settings, principal, nowMs)
+  makeQueue(settings: Parameters<GroupCommands['useQueue']>[1], principal: Principal | undefined, nowMs: number): void {
+    if (principal === undefined) this.#commands.makeQueue(this.#name, {}, nowMs)
+    else this.#commands.useQueue(this.#name, settings, principal, nowMs)
+  }
+
+  defaultsInForce(defaults: JobDefaults): JobDefaults {
+    return defaultsInForce(this.#groups.records.latestSettings(this.#name), defaults)
   }
 
   set(settings: GroupSettingsPart & PinChange, principal: Principal, reply: Reply<undefined>): void {

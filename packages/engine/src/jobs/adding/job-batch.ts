@@ -21,6 +21,7 @@ import {
 } from '@gomq/protocol'
 import type { IdentifiedBatch } from '../../dedupe/id-filter.js'
 import { checkCheckpointSize } from '../../job-table/job-results.js'
+import { jobDefaultsIn } from '../../state/groups/job-defaults.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 
 /** A batch of a transaction, with the jobs that its messages are. */
@@ -41,11 +42,12 @@ export function topicsIn({ batch, topic, jobs }: JobBatch): readonly string[] {
 export function checkForm(given: JobBatch, nowMs: number): void {
   if (given.isFormChecked) return
   const { batch, ids: dedupeIds } = given
-  const { group, ids, names, after, keepMs, columns, laterParent, isExclusive, checkpoint } = given.jobs!
+  const { group, ids, names, after, keepMs, settings, columns, laterParent, isExclusive, checkpoint } = given.jobs!
   const topic = publishedTopicOf(batch, given.topic)
   validateGroupName(group)
   const { ownsMessages } = jobRulesOf(group)
   if (columns || ownsMessages || isOfQueue(topic)) for (const own of topicsIn(given)) validateJobTopic(group, own)
+  if (settings) jobDefaultsIn(settings)
   if (columns?.topics[0].some((own) => shortTopicOf(own) !== topic))
     refuse('the topic of a batch with columns is that of each job, up to its priority')
   if (columns?.delays[0].some((delay) => endOfDelay(delay, nowMs) - nowMs > DELAY_MS_MAX))

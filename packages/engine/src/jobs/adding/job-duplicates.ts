@@ -1,4 +1,4 @@
-import { laneOf, publishedTopicOf, valueAt } from '@gomq/protocol'
+import { laneOf, publishedTopicOf, splitJobDefaults, valueAt } from '@gomq/protocol'
 import type { IdFilter } from '../../dedupe/id-filter.js'
 import { type JobTable, nameIn } from '../../job-table/job-table.js'
 import type { Job } from '../../state/jobs/job.js'
@@ -139,7 +139,7 @@ function matchChildren(
     if (child === undefined) continue
     const other = theirs?.length === after.length ? theirs[i] : undefined
     const attributes = typeof other === 'number' ? jobs.get(other)?.attributes : other
-    const isAlike = attributes?.group === child.group && attributes.topic === child.topic
+    const isAlike = attributes?.group === child.group && splitJobDefaults(attributes.topic).own === child.topic
     const isBefore = typeof other !== 'object' || other.index < child.index
     counterparts.set(id, isAlike && isBefore ? other! : (counterparts.get(id) ?? -1))
   }

@@ -12,6 +12,7 @@ import {
   isDelayed,
   isJobEnd,
   isOfQueue,
+  type JobDefaults,
   laneOf,
   NO_OFFSET,
   nounsOf,
@@ -25,6 +26,7 @@ import {
   topicOf,
   ttlMsOf,
   valueAt,
+  withJobDefaults,
 } from '@gomq/protocol'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
@@ -35,6 +37,7 @@ import type { GroupPort } from '../../groups/group-port.js'
 import type { JobParents } from '../../job-table/job-parents.js'
 import { storedKey } from '../../records/stored-record.js'
 import type { ControlRecord } from '../../state/control-record.js'
+import { jobDefaultsIn } from '../../state/groups/job-defaults.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobsAddedRecord } from '../../state/jobs/job-records.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
@@ -75,6 +78,8 @@ interface Adding {
   readonly knownJobs: string[]
   /** See {@link Filtered.debounced}. */
   readonly debounced: ReadonlyMap<number, number>
+  /** By queue: what the producer's settings give to the jobs of its next batches. Missing: nothing. */
+  readonly defaults: Map<string, JobDefaults>
   readonly records: ControlRecord[]
   /** The due times that the batches do not tell, as in the record `delays`. */
   readonly due: number[]
@@ -155,11 +160,10 @@ export class JobEnqueuer {
     const byGroup = usageOf(given, stored === jobs.size ? undefined : jobs)
     if (stored > 0)
       this.#capacity.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
-    let last: BatchJobs | undefined
+    const used = new Set<string>()
     for (const { jobs: each } of given) {
-      if (each === null || !jobRulesOf(each.group).ownsMessages) continue
-      if (each.group === last?.group && last.settings) continue
-      last = each
+      if (each === null || !jobRulesOf(each.group).ownsMessages || (used.has(each.group) && !each.settings)) continue
+      used.add(each.group)
       // A group whose settings are changing stores no outcomes. This worker has given its settings when it joined.
       if (!each.settings || !settlesIn?.(each.group))
         this.#groups.of(each.group).makeQueue(each.settings ?? {}, principal, nowMs)
@@ -181,18 +185,29 @@ export class JobEnqueuer {
    * at once, and then the record.
    * @throws GomqError LIMIT_EXCEEDED
    */
-  addOwn(batch: Uint8Array, id: string, nowMs: number): { readonly record: ControlRecord; handleCommitted(): void } {
+  addOwn(
+    batch: Uint8Array,
+    id: string,
+    defaults: JobDefaults,
+    nowMs: number,
+  ): { readonly record: ControlRecord; handleCommitted(): void } {
     const group = laneOf(topicOf(batch))
     this.#capacity.book({ user: null, byGroup: new Map([[group, { count: 1, extraBytes: 0 }]]) })
     this.#groups.of(group).makeQueue({}, undefined, nowMs)
-    return this.expectOwn(batch, id, this.#context.queue.logEndOffset, nowMs)
+    const topic = withJobDefaults(topicOf(batch), this.#groups.of(group).defaultsInForce(defaults))
+    return this.expectOwn(batch, id, this.#context.queue.logEndOffset, nowMs, topic)
   }
 
   /**
    * Like {@link addOwn}, for a batch that will be at `offset`. Its queue must exist, and its capacity is not checked.
    */
-  expectOwn(batch: Uint8Array, id: string, offset: number, nowMs: number): ReturnType<JobEnqueuer['addOwn']> {
-    const topic = topicOf(batch)
+  expectOwn(
+    batch: Uint8Array,
+    id: string,
+    offset: number,
+    nowMs: number,
+    topic: string = topicOf(batch),
+  ): ReturnType<JobEnqueuer['addOwn']> {
     const attributes = { group: laneOf(topic), topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }
     const record: JobsAddedRecord = {
       kind: 'jobsAdded',
@@ -265,7 +280,17 @@ export class JobEnqueuer {
       (attributes) => mayChangeJob(principal, attributes),
     )
     const { debounced } = filtered
-    const adding: Adding = { user, jobs, rowIds: [], knownJobs: [], debounced, records: [], due: [], onCommitted: [] }
+    const adding: Adding = {
+      user,
+      jobs,
+      rowIds: [],
+      knownJobs: [],
+      debounced,
+      defaults: new Map(),
+      records: [],
+      due: [],
+      onCommitted: [],
+    }
     const [baseOffsets, duplicates]: [Offset[], number[][]] = [[], []]
     let at = 0
     for (const [i, each] of given.entries()) {
@@ -318,13 +343,27 @@ export class JobEnqueuer {
    */
   #add(
     given: JobBatch,
-    { group, ids, keepMs, names, after, columns, laterParent, onChildFailure, borrowed, ...imported }: BatchJobs,
+    {
+      group,
+      ids,
+      keepMs,
+      names,
+      after,
+      settings,
+      columns,
+      laterParent,
+      onChildFailure,
+      borrowed,
+      ...imported
+    }: BatchJobs,
     { baseOffset, own }: { baseOffset: number; own: number[] },
     adding: Adding,
     nowMs: number,
   ): number[] {
     const { batch, topic } = given
     const changes = this.#context.jobs
+    if (settings && isOfQueue(group))
+      adding.defaults.set(group, this.#groups.of(group).defaultsInForce(jobDefaultsIn(settings)))
     const rowIdOf = (id: string) => adding.rowIds[adding.jobs.get(id)?.index ?? -1] ?? changes.withId(id)?.rowId ?? -1
     const earlierOffsets = new Map<number, number>()
     for (let i = 0; i < own.length; i += 3)
@@ -360,9 +399,17 @@ export class JobEnqueuer {
       const hashes = hasKeys ? keys.map(hashOf) : undefined
       const ofStored = <T>(all: Column<T>) =>
         stored.length === ids.length ? all : columnOf(stored.map((i) => valueAt(all, i)))
+      const defaults = adding.defaults.get(group)
+      const topicOfRow = (own: string) => (defaults === undefined ? own : withJobDefaults(own, defaults))
       const record: JobsAddedRecord = {
         kind: 'jobsAdded',
-        attributes: { group, topic: publishedTopicOf(batch, topic), user: adding.user, keepMs, ttlMs: ttlMsOf(batch) },
+        attributes: {
+          group,
+          topic: topicOfRow(publishedTopicOf(batch, topic)),
+          user: adding.user,
+          keepMs,
+          ttlMs: ttlMsOf(batch),
+        },
         offset: baseOffset,
         atMs: nowMs,
         wait,
@@ -370,7 +417,12 @@ export class JobEnqueuer {
         ids: stored.map((i) => ids[i]!),
         names: names && stored.map((i) => names[i] ?? null),
         isKeyless: hasKeys || ownsMessages ? undefined : true,
-        columns: columns ? { topics: ofStored(columns.topics), keepMs: ofStored(columns.keepMs) } : undefined,
+        columns: columns
+          ? {
+              topics: ofStored([columns.topics[0].map(topicOfRow), columns.topics[1]]),
+              keepMs: ofStored(columns.keepMs),
+            }
+          : undefined,
         laterParent: laterParent ?? undefined,
       }
       adding.records.push(record)
@@ -469,7 +521,7 @@ export class JobEnqueuer {
     if (holder === undefined || mayNameJob(principal, holder.attributes)) return
     throw new GomqError(
       'NOT_AUTHORIZED',
-      `the name ${shown(name)} belongs to an open job on a ${nounsOf(group).topic} for which you have no right; choose another name`,
+      `the name ${shown(name)} belongs to an open job on a ${nounsOf(group).topic} for which you have no permission; choose another name`,
     )
   }
 

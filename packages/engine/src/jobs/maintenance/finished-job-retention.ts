@@ -3,6 +3,7 @@ import { Deadlines } from '../../collections/deadlines.js'
 import { JOB_CHECK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
 import type { TableCapacity } from '../../memory/table-capacity.js'
 import type { CommittedState } from '../../state/committed-state.js'
+import { ownKeepMsOf } from '../../state/groups/job-defaults.js'
 import type { Job, JobAttributes } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { ENDED_JOB_BYTES } from '../../state/jobs/job-usage.js'
@@ -201,7 +202,8 @@ export class FinishedJobRetention {
     if (this.#state.jobs.isOfDeletedQueue(job)) return 0
     const { stage, attributes } = job
     const { rules } = this.#state.jobs.ofGroup(attributes.group)!
-    return rules.keepMsOf(stage === 'dead', attributes.keepMs, this.#state.groups.get(attributes.group)?.settings.keep)
+    const group = this.#state.groups.get(attributes.group)
+    return rules.keepMsOf(stage === 'dead', ownKeepMsOf(group, attributes), group?.settings.keep)
   }
 
   /** The time is rounded up, so that many jobs share a record. */

@@ -11,6 +11,7 @@ import { GROUP_MESSAGES_PER_TURN, JOB_CHECK_MS, JOBS_SWEPT_PER_TURN, SWEEP_REST_
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
+import { isStated } from '../../state/groups/setting-authors.js'
 import { cancelReasonOf, DOOMED, DROPPED_CHILDREN, isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow, PassingEvent } from '../../state/jobs/job-transition.js'
@@ -420,9 +421,10 @@ export class JobSweeper implements Timed, TableWatcher {
   /** Notes `keep` and the retention period of a group. @returns whether either has changed */
   #hasNewKeep(name: string): boolean {
     const known = this.#keeps.get(name)
-    const { keep, labels } = this.#context.state.groups.get(name)?.settings ?? {}
+    const group = this.#context.state.groups.get(name)
+    const { keep, labels } = group?.settings ?? {}
     if (keep === undefined) this.#keeps.delete(name)
-    else this.#keeps.set(name, JSON.stringify([keep, retentionOf(name, labels)]))
+    else this.#keeps.set(name, JSON.stringify([keep, isStated(group!, 'keep.done.ms'), retentionOf(name, labels)]))
     return known !== this.#keeps.get(name)
   }
 

@@ -83,7 +83,7 @@ export class JobReports {
   /** The job as it is now. {@link complete} adds its result or its error. */
   report(principal: Principal, job: JobRow, wantsResult: boolean): Report {
     const { rowId, offset, stage, detail, state, attempt, dueMs } = job
-    const { group, topic } = job.attributes
+    const { group } = job.attributes
     const { jobs } = this.#context.state
     const hasDueTime = dueMs > (state === 'delayed' ? 0 : this.#context.delivery.nowMs)
     const atMs = isJobEnd(state) ? job.atMs : hasDueTime ? dueMs : null
@@ -93,7 +93,7 @@ export class JobReports {
     const listed = {
       id: jobs.idOf(rowId)!,
       group,
-      topic,
+      topic: this.#context.jobs.topicInForce(job.attributes),
       offset,
       state,
       attempt,
@@ -205,7 +205,9 @@ export class JobReports {
     const settings = state.groups.get(attributes.group)?.settings
     return {
       name: name ?? null,
-      maxAttempts: jobTraitsOf(attributes.topic).maxAttempts ?? (settings && attemptsMaxOf(attributes.group, settings)),
+      maxAttempts:
+        jobTraitsOf(jobs.topicInForce(attributes)).maxAttempts ??
+        (settings && attemptsMaxOf(attributes.group, settings)),
       startedMs: run === undefined ? null : Math.floor(run.startedMs),
       worker: run !== undefined && seesClients ? run.worker : null,
       process: seesClients ? run?.process : undefined,

@@ -33,6 +33,8 @@ export type ScheduleRecord =
       /** See `Schedule.awaitsWorkers`. */
       readonly awaitsWorkers?: true | undefined
       readonly pin?: SchedulePin | undefined
+      /** See `Schedule.jobDefaults`. */
+      readonly jobDefaults?: string | undefined
     } & ScheduleProgress)
   /** A run. Stored together with its message as one atomic unit, or alone if the run was skipped. */
   | ({
@@ -43,8 +45,8 @@ export type ScheduleRecord =
     } & ScheduleProgress)
   | { readonly kind: 'removeSchedule'; readonly name: string }
 
-/** The places of `awaitsWorkers` and `pin` behind the fields of the settings, where 0.12.0 ignores them. */
-const [AWAITS_WORKERS_AT, PIN_AT] = [7, 8]
+/** The places of later fields behind those of the settings, where earlier releases ignore them. */
+const [AWAITS_WORKERS_AT, PIN_AT, JOB_DEFAULTS_AT] = [7, 8, 9]
 
 /** The on-disk format of each {@link ScheduleRecord}. */
 export const SCHEDULE_RECORDS: RecordFormats<ScheduleRecord> = {
@@ -68,6 +70,7 @@ export const SCHEDULE_RECORDS: RecordFormats<ScheduleRecord> = {
       ...(user === undefined ? {} : { user }),
       ...(settings[AWAITS_WORKERS_AT] === true && { awaitsWorkers: true }),
       ...(settings[PIN_AT] != null && { pin: fromPinField(settings[PIN_AT]) }),
+      ...(settings[JOB_DEFAULTS_AT] != null && { jobDefaults: settings[JOB_DEFAULTS_AT] }),
     }),
   },
   scheduleRun: {
@@ -91,10 +94,16 @@ export const SCHEDULE_RECORDS: RecordFormats<ScheduleRecord> = {
   },
 }
 
-function settingFields({ settings, awaitsWorkers, pin }: Extract<ScheduleRecord, { kind: 'schedule' }>): unknown[] {
+function settingFields({
+  settings,
+  awaitsWorkers,
+  pin,
+  jobDefaults,
+}: Extract<ScheduleRecord, { kind: 'schedule' }>): unknown[] {
   const fields = toScheduleFields(settings)
   if (awaitsWorkers) fields[AWAITS_WORKERS_AT] = true
   if (pin) fields[PIN_AT] = pinField(pin)
+  if (jobDefaults) fields[JOB_DEFAULTS_AT] = jobDefaults
   return fields
 }
 

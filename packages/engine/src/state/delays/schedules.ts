@@ -29,6 +29,8 @@ export interface Schedule extends ScheduleProgress {
   readonly awaitsWorkers?: true | undefined
   /** Missing: nothing is pinned. */
   readonly pin?: SchedulePin | undefined
+  /** A long topic that has only the defaults which the producer has given to the jobs. Missing: none. */
+  readonly jobDefaults?: string | undefined
   /** Offsets of the messages of the latest runs and of older open runs, ascending; {@link WATCHED_RUNS_MAX} at most. */
   readonly runOffsets: readonly number[]
   /** Offset of the record that last changed the schedule. */
@@ -107,8 +109,9 @@ export class Schedules implements Feature {
   /** All schedules as rows for a snapshot. Reads the state while it is iterated. */
   *entries(): Generator<unknown[]> {
     for (const { name, settings, isPaused, message, user, ...rest } of this.#byName.values()) {
-      const { lastMs, nextMs, publishedMs, offset, runCount, awaitsWorkers, pin, runOffsets, changedAt } = rest
-      const later = [user, runCount, awaitsWorkers, pin && pinField(pin)]
+      const { lastMs, nextMs, publishedMs, offset, runCount, awaitsWorkers, pin, jobDefaults, runOffsets, changedAt } =
+        rest
+      const later = [user, runCount, awaitsWorkers, pin && pinField(pin), jobDefaults]
       while (later.length > 0 && later.at(-1) === undefined) later.pop()
       // A row cannot grow, but older releases ignore values after the settings. The runs must be the last one.
       const fields = encodeMsgpack([...toScheduleFields(settings), ...later, runOffsets])
@@ -123,7 +126,13 @@ export class Schedules implements Feature {
     const runOffsets = Array.isArray(fields.at(-1)) ? (fields.pop() as number[]) : []
     const settings = fromScheduleFields(fields) as ScheduleSettings
     const later = fields.slice(toScheduleFields(settings).length)
-    const [user, runCount, awaitsWorkers, pin] = later as [(string | null)?, (number | null)?, true?, unknown?]
+    const [user, runCount, awaitsWorkers, pin, jobDefaults] = later as [
+      (string | null)?,
+      (number | null)?,
+      true?,
+      unknown?,
+      string?,
+    ]
     const schedule = {
       name,
       settings,
@@ -131,6 +140,7 @@ export class Schedules implements Feature {
       ...(runCount != null && { runCount }),
       ...(awaitsWorkers && { awaitsWorkers }),
       ...(pin != null && { pin: fromPinField(pin) }),
+      ...(jobDefaults != null && { jobDefaults }),
       isPaused: rows.number() === 1,
       message: rows.bytesOrNull()!.slice(),
       lastMs: rows.number(),
@@ -152,12 +162,12 @@ export class Schedules implements Feature {
 
 /** The memory for the texts and the message of a schedule; 0 for none. */
 export function extraBytesOfSchedule(
-  schedule: Pick<Schedule, 'name' | 'settings' | 'message' | 'pin'> | undefined,
+  schedule: Pick<Schedule, 'name' | 'settings' | 'message' | 'pin' | 'jobDefaults'> | undefined,
 ): number {
   if (schedule === undefined) return 0
-  const { name, settings, message, pin } = schedule
+  const { name, settings, message, pin, jobDefaults } = schedule
   const pinBytes = pin ? extraBytesOfSchedule({ name: pin.by, ...pin.declared }) : 0
-  return bytesOfTexts([name, settings.cron ?? '']) + message.byteLength + pinBytes
+  return bytesOfTexts([name, settings.cron ?? '']) + message.byteLength + pinBytes + (jobDefaults?.length ?? 0)
 }
 
 /** Adds the offset of the last run, unless it is there already. */

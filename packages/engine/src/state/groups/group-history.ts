@@ -70,8 +70,11 @@ type StoredPin = [setting: keyof GroupSettings, by: string, atMs: number, covere
 /** The index of the declared settings in a stored history. The pins, `isProvisional` and `mergedLimits` follow. */
 const DECLARED_AT = 8
 
-/** Who has given which setting of a queue last. The other settings are defaults, or came with its first job. */
-export type SettingAuthors = Readonly<Record<'workers' | 'operators', readonly (keyof GroupSettings)[]>>
+/** Who has given which setting of a queue last. The other settings are defaults, or a producer has given them. */
+export type SettingAuthors = Readonly<Record<'workers' | 'operators', readonly StatedName[]>>
+
+/** A setting, or the one part of `keep` that a producer can give its own jobs. */
+export type StatedName = keyof GroupSettings | 'keep.done.ms'
 
 /**
  * Settings and history of a group as stored in the log. Earlier versions ignore the fields after the settings.

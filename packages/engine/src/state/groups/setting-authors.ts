@@ -1,16 +1,18 @@
 import {
-  completeGroupSettings,
   differingSetting,
+  GROUP_DEFAULTS,
   GROUP_SETTING_NAMES,
   type GroupSettings,
   type GroupSettingsPart,
+  isMadeBySqs,
+  QUEUE_KEEPS_DONE,
   TRANSACTION_BATCHES_MAX,
   toGroupFields,
   type UnappliedSettings,
   unappliedSettings,
 } from '@gomq/protocol'
 import { jobRulesOf } from '../jobs/job-rules.js'
-import type { GroupHistory, KnownGroup, SettingAuthors } from './group-history.js'
+import type { GroupHistory, KnownGroup, SettingAuthors, StatedName } from './group-history.js'
 import { declaredSettings, isPinned } from './setting-pins.js'
 
 /**
@@ -30,7 +32,7 @@ export function withAuthor(
   const history = changed ?? before?.history
   if (history === undefined || !jobRulesOf(name).ownsMessages) return changed
   const known = authorsOf(before)
-  const names = GROUP_SETTING_NAMES.filter((each) => given[each] != null && !known[author].includes(each))
+  const names = namesIn(given).filter((each) => !known[author].includes(each))
   const declared = declaredSettings(before, author === 'workers' ? given : {})
   const isDeclaredAlike =
     JSON.stringify(toGroupFields(declared)) === JSON.stringify(toGroupFields(declaredSettings(before)))
@@ -51,19 +53,34 @@ export function withoutAuthor(queue: KnownGroup | undefined, own: GroupSettingsP
   return Object.fromEntries(Object.entries(own).filter(([name, value]) => value != null && !taken.includes(name)))
 }
 
-/**
- * Those of a producer's settings that would change a queue, and that nobody has stated: they have no author and no pin,
- * and are still at their defaults.
- */
-export function unstatedIn(name: string, queue: KnownGroup, own: GroupSettingsPart): GroupSettingsPart {
-  const differing = unappliedSettings(queue.settings, withoutAuthor(queue, own))
-  if (differing.length === 0) return {}
-  const defaults = completeGroupSettings(name, {})
-  const isDefault = (each: keyof GroupSettings) =>
-    !differingSetting(queue.settings, { [each]: defaults[each] ?? false })
-  return Object.fromEntries(
-    differing.flatMap((each) => (isDefault(each) && !isPinned(queue, each) ? [[each, own[each]]] : [])),
+/** Whether a worker or an operator has given this setting, so that no producer can change it. A pin has an author. */
+export function isStated(queue: KnownGroup, name: StatedName): boolean {
+  const { settings } = queue
+  const forms = name === 'rate' || name === 'ratePerSec' ? (['rate', 'ratePerSec'] as const) : [name]
+  if (forms.some((each) => authorOf(queue, each))) return true
+  // Brokers before 0.14.0 noted only that `keep` was given.
+  if (name === 'keep.done.ms') return isStated(queue, 'keep') && settings.keep?.done?.ms !== QUEUE_KEEPS_DONE.ms
+  // `CreateQueue` names no author, and gives what differs from the defaults.
+  const byDefault: GroupSettingsPart = GROUP_DEFAULTS
+  return (
+    isMadeBySqs(settings.labels) &&
+    byDefault[name] != null &&
+    differingSetting(settings, { [name]: byDefault[name] }) !== undefined
   )
+}
+
+/** Those of a producer's settings that are in force neither for its queue nor for its own jobs. */
+export function ignoredOf(queue: KnownGroup, given: GroupSettingsPart): (keyof GroupSettings)[] {
+  const { maxAttempts, retry, keep, tenants } = given
+  const { ms, ...count } = (keep || undefined)?.done ?? {}
+  return unappliedSettings(queue.settings, {
+    ...given,
+    maxAttempts: isStated(queue, 'maxAttempts') ? maxAttempts : null,
+    retry: isStated(queue, 'retry') ? retry : null,
+    keep: ms == null || isStated(queue, 'keep.done.ms') ? keep : { ...keep, done: count },
+    // The queue chooses `by`, and a request over HTTP has none.
+    tenants: tenants && { ...tenants, by: queue.settings.tenants?.by ?? 'key' },
+  })
 }
 
 /**
@@ -85,7 +102,8 @@ export function unappliedIn(
     if (known === undefined && each.action === 'counts' && each.settings.events)
       byGroup.set(each.group, { group: each.group, names: ['events'] })
     if (known === undefined || (known.history?.isProvisional && each.action !== 'counts')) continue
-    const names = unappliedSettings(known.settings, each.settings)
+    const names =
+      each.action === 'set' ? unappliedSettings(known.settings, each.settings) : ignoredOf(known, each.settings)
     const pinned = names.filter((name) => isPinned(known, name))
     byGroup.set(each.group, {
       group: each.group,
@@ -97,9 +115,14 @@ export function unappliedIn(
   return unapplied.length > 0 ? unapplied.slice(0, TRANSACTION_BATCHES_MAX) : undefined
 }
 
-/** Who has given this setting last; undefined: it is a default, or came with the first use of the queue. */
-export function authorOf(queue: KnownGroup, name: keyof GroupSettings): keyof SettingAuthors | undefined {
+/** Who has given this setting last; undefined: it is a default, or a producer has given it. */
+export function authorOf(queue: KnownGroup, name: StatedName): keyof SettingAuthors | undefined {
   return (['workers', 'operators'] as const).find((who) => authorsOf(queue)[who].includes(name))
+}
+
+function namesIn(given: GroupSettingsPart): StatedName[] {
+  const names = GROUP_SETTING_NAMES.filter((each) => given[each] != null)
+  return given.keep === false || given.keep?.done?.ms != null ? [...names, 'keep.done.ms'] : names
 }
 
 /** Where an older broker has not noted the authors, an operator may have given any setting. */

@@ -11,7 +11,7 @@ import {
   queueOf,
   shown,
 } from '@gomq/protocol'
-import type { KnownGroup, SettingPin } from './group-history.js'
+import type { KnownGroup, SettingPin, StatedName } from './group-history.js'
 
 type Names = readonly (keyof GroupSettings)[]
 
@@ -134,7 +134,7 @@ function replaced(name: string, settings: GroupSettings, values: GroupSettingsPa
 }
 
 /** The settings that pins of these names hold, with `false` for a missing one. */
-function valuesOf(settings: GroupSettingsPart, names: Names): GroupSettingsPart {
+function valuesOf(settings: GroupSettingsPart, names: readonly StatedName[]): GroupSettingsPart {
   return Object.fromEntries(heldBy(names).map((name) => [name, settings[name] ?? false]))
 }
 
@@ -143,6 +143,6 @@ function partOf(part: GroupSettingsPart, names: Names): GroupSettingsPart {
   return Object.fromEntries(heldBy(names).flatMap((name) => (part[name] == null ? [] : [[name, part[name]]])))
 }
 
-function heldBy(names: Names): Names {
+function heldBy(names: readonly StatedName[]): Names {
   return PINNABLE_SETTINGS.filter((name) => names.includes(pinNameOf(name)))
 }

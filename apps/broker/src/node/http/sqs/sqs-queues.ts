@@ -93,7 +93,7 @@ export class SqsQueues implements QueuePort {
     if (!requester.mayManage([name])) requester.publishes(jobTopicOf(name, {}))
     await checkRedrivePermissions(this.#broker, requester, name, settings)
     await this.#broker.command(({ groups }, nowMs) =>
-      groups.makeQueue(name, withZeroForNone(settings), requester, nowMs, 'an SQS client'),
+      groups.makeQueue(name, withZeroForNone(settings), nowMs, 'an SQS client'),
     )
     this.#audit('create', queue)
   }

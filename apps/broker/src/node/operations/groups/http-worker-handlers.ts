@@ -46,9 +46,7 @@ export function httpWorkerHandlers(
       if (isOfQueue(name) && broker.listing.settingsOf(name) === undefined) {
         caller.requester.reads(name)
         checkWorksIn(caller.requester, { name, settings: queueTopics(name) })
-        await broker.command(({ groups }, nowMs) =>
-          groups.makeQueue(name, {}, caller.requester, nowMs, 'its first worker'),
-        )
+        await broker.command(({ groups }, nowMs) => groups.makeQueue(name, {}, nowMs, 'its first worker'))
       }
       if (waitMs > 0) caller.willWait?.('take')
       const process = processName(host || caller.address, pid)

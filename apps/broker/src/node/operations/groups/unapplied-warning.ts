@@ -1,5 +1,5 @@
 import type { GroupView } from '@gomq/engine'
-import { coveredSettings, isPinned, pinnedSettingsOf } from '@gomq/engine'
+import { coveredSettings, ignoredOf, isPinned, pinnedSettingsOf } from '@gomq/engine'
 import type { GroupSettingsPart } from '@gomq/protocol'
 import {
   attemptsMaxOf,
@@ -10,6 +10,8 @@ import {
   tooSmallRateText,
   unappliedSettings,
 } from '@gomq/protocol'
+
+type StoredGroup = Pick<GroupView, 'name' | 'settings' | 'isPaused' | 'history'>
 
 /** Says which part of a stored change has no effect, and why; undefined: all applies. */
 export function unappliedWarning(after: GroupView, change: GroupSettingsPart & PinChange): string | undefined {
@@ -29,4 +31,11 @@ export function unappliedWarning(after: GroupView, change: GroupSettingsPart & P
   if ((redrivePolicyOf(name, change.labels)?.maxReceiveCount ?? 0) > attemptsMax)
     return `${queue} has the lower maxAttempts ${attemptsMax}, which applies; raise that too`
   return undefined
+}
+
+/** Says which of a producer's settings have no effect; undefined: all apply. */
+export function ignoredSettingsWarning(queue: StoredGroup | undefined, given: GroupSettingsPart): string | undefined {
+  const names = queue ? ignoredOf(queue, given) : []
+  if (names.length === 0) return undefined
+  return `the queue ${encodeURI(queueOf(queue!.name)!)} keeps its ${names.join(', ')}, because a producer may not change it; give it to the worker, or to PUT /v1/groups`
 }

@@ -1,8 +1,9 @@
 import { type AddedJob, type CheckedInputOf, mapJobs } from '@gomq/api'
 import type { Commands } from '@gomq/engine'
-import { completeGroupSettings, queueNameWarning, queueOf, unappliedSettings } from '@gomq/protocol'
+import { completeGroupSettings, queueNameWarning, queueOf } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
+import { ignoredSettingsWarning } from '../groups/unapplied-warning.js'
 import type { Caller, Handlers } from '../handler.js'
 import { storedChange } from '../stored-change.js'
 import { groupNamedBy } from './job-address.js'
@@ -31,7 +32,7 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
     const { requester, memory, warn } = caller
     const batches = batchesOf(broker, messageBytesMax, all, caller)
     const { group, settings } = batches[0]!.jobs
-    const stated = settings && completeGroupSettings(group, settings)
+    if (settings) completeGroupSettings(group, settings)
     const warning = queueNameWarning(queueOf(group) ?? '')
     const warns = warning !== undefined && broker.listing.settingsOf(group) === undefined
     const outcomeOf = ({ knownJobs }: Stored) => {
@@ -52,14 +53,8 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
       jobs.add(requester, batches, nowMs, reply, { isFollowUp: addedBy !== undefined, addedBy })
     })
     for (const { batch } of batches) broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
-    const inForce = stated && broker.listing.settingsOf(group)
-    const ignored = inForce
-      ? unappliedSettings(inForce, { ...settings, tenants: settings!.tenants && stated!.tenants })
-      : []
-    if (ignored.length > 0)
-      warn?.(
-        `the queue ${encodeURI(queueOf(group)!)} keeps its ${ignored.join(', ')}, because a producer does not overwrite a setting; give it to the worker, or to PUT /v1/groups`,
-      )
+    const ignored = settings && ignoredSettingsWarning(broker.listing.settingsWithHistoryOf(group), settings)
+    if (ignored) warn?.(ignored)
     return answer
   }
 }

@@ -55,7 +55,6 @@ const SHARED_OPTIONS: readonly ((job: CheckedJob) => unknown)[] = [
   ({ publish }) => publish.messages[0]!.key === null,
   ({ terms }) => terms.group,
   ({ terms }) => terms.keepMs,
-  ({ terms }) => terms.settings === undefined,
   ({ terms }) => terms.isUniqueWhileWaiting,
   ({ followUpOf }) => followUpOf,
 ]
@@ -105,7 +104,7 @@ export function batchesOf(
   checked: readonly CheckedJob[],
   { requester }: Caller,
 ): NewJobs[] {
-  return runsOf(checked, Math.min(SHARED_BYTES_MAX, messageBytesMax)).map((run) => {
+  return runsOf(checked, Math.min(SHARED_BYTES_MAX, messageBytesMax)).map((run, i) => {
     const { publish, terms, followUpOf } = run[0]!
     const messages = run.map((job) => job.publish.messages[0]!)
     const batchWith = (topic: string) => {
@@ -121,7 +120,8 @@ export function batchesOf(
     return {
       batch: batchWith(topic),
       ids,
-      jobs: { ...terms, ids: run.map(({ id }) => id), names },
+      // A request has one set of settings, which its later batches need not repeat.
+      jobs: { ...terms, ids: run.map(({ id }) => id), names, settings: i === 0 ? terms.settings : undefined },
       followUpOf,
       promoted,
     }
