@@ -22,14 +22,16 @@ test('a transaction that began earlier and commits later is not missed, and no s
 })
 
 test('a row stores the times and durations of Temporal as any relay reads them', async () => {
-  const { outbox, commit, relay, values } = await setUp()
+  const { outbox, commit, relay, mq } = await setUp()
+  const messages = await mq.subscribe('t/a')
   const soon = Temporal.Duration.from({ milliseconds: 1 })
   await commit(async (client) => {
     await outbox.publish(client, 't/a', 'timed', { deliverAt: Temporal.Now.zonedDateTimeISO('Asia/Tokyo') })
     await outbox.publish(client, 't/a', 'delayed', { delayMs: soon, ttlMs: soon.add({ hours: 1 }) })
   })
   relay()
-  await expect.poll(async () => (await values()).toSorted()).toEqual(['delayed', 'timed'])
+  const values = [await messages.next(), await messages.next()].map(({ value }) => value!.value)
+  expect(values.toSorted()).toEqual(['delayed', 'timed'])
 })
 
 test('a commit wakes the relay', async () => {
