@@ -655,6 +655,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       },
       message: new Uint8Array([1, 2, 3]),
       call: null,
+      queueSettings: null,
     },
   ],
   [

@@ -21,7 +21,7 @@ test.for([
     const { wait } = await admin(mq).jobs.get(next.id)
     expect(wait).toMatchObject({
       ...{ reason: 'rate', rate, used: 25_000, text: `the budget of ${owner} (25,000 of 1,000 used)` },
-      advice: `Wait, or raise the budget: gomqctl ${set} --rate N/1d+N@10`,
+      advice: `Wait, or raise the budget: gomqctl ${set} --rate N/1d@10`,
     })
     expect(Math.round((wait!.until! - wait!.since) / DAY_MS)).toBe(1)
     broker.moveClock(DAY_MS)
@@ -83,16 +83,16 @@ test("a worker's rate inherits costPerJob, and one that is too small for it does
     return (await admin(mq).groups.set('$queues/q', {})).rate
   }
   await rateAfter({ count: 100, costPerJob: 10 })
-  const inherited = { count: 10, perMs: DAY_MS, costPerJob: 10 }
+  const inherited = { count: 10, perMs: DAY_MS, burst: 10, costPerJob: 10 }
   expect([await rateAfter({ count: 10 }), warnings]).toEqual([inherited, []])
   expect(await rateAfter({ count: 9 })).toEqual(inherited)
   expect(warnings).toEqual([expect.stringContaining('too small for the costPerJob that it inherits')])
-  expect(await rateAfter({ count: 9, costPerJob: 0 })).toEqual({ count: 9, perMs: DAY_MS })
+  expect(await rateAfter({ count: 9, costPerJob: 0 })).toEqual({ count: 9, perMs: DAY_MS, burst: 9 })
 })
 
 test('a pin and the rate that it covers keep their own units', async () => {
   const { mq } = await queueWorld()
-  const ofJobs = { count: 50, perMs: DAY_MS }
+  const ofJobs = { count: 50, perMs: DAY_MS, burst: 1 }
   const queue = mq.queue('q')
   const rates = async () => {
     const { rate, tenants } = await admin(mq).groups.set('$queues/q', {})
@@ -110,7 +110,7 @@ test('the advice keeps a budget, for tenants that are not named and for one that
   const waitsOf = async (name: string) =>
     (await allOf(admin(mq).jobs.queues())).find((each) => each.name === name)!.waits
   const many = mq.queue('many', { tenants: { rate } })
-  const spread = mq.queue('spread', { tenants: true, rate: { count: 1_000, perMs: DAY_MS, costPerJob: 10 } })
+  const spread = mq.queue('spread', { tenants: true, rate: { count: 1_000, perMs: DAY_MS, burst: 10, costPerJob: 10 } })
   const tenants = [...'abcdefg'].map((tenant) => ({ value: 1, tenant }))
   for (const [queue, jobs, cost] of [
     [many, tenants, 2_000],
@@ -122,7 +122,7 @@ test('the advice keeps a budget, for tenants that are not named and for one that
   }
   expect((await waitsOf('many'))!.find(({ others }) => others)).toMatchObject({
     text: 'the budget of other tenants',
-    advice: expect.stringContaining('TENANT --rate N/1d+N@10'),
+    advice: expect.stringContaining('TENANT --rate N/1d@10'),
   })
   const [wait] = (await waitsOf('spread'))!
   expect(wait).toMatchObject({
@@ -227,14 +227,15 @@ test('a new rate inherits costPerJob, unless it has 0', async () => {
   const queue = mq.queue('plans', { rate, tenants: { rate } })
   const { groups } = admin(mq)
   const plan = (count: number) => ({ count, perMs: DAY_MS })
+  const whole = (count: number) => ({ ...plan(count), burst: count })
   const rateAfter = async (tenant: string, change: object) =>
     (await groups.setTenant('$queues/plans', tenant, change)).rate
   await queue.setTenant('acme', { rate: plan(100) })
-  expect(await rateAfter('acme', { inWorkMax: 2 })).toEqual({ ...plan(100), burst: 100, costPerJob: 10 })
+  expect(await rateAfter('acme', { inWorkMax: 2 })).toEqual({ ...whole(100), costPerJob: 10 })
   await expect(queue.setTenant('acme', { rate: plan(1) })).rejects.toThrow('costPerJob is 10')
   await queue.setTenant('own', { rate: { ...rate, costPerJob: 5 } })
-  expect(await rateAfter('own', { rate: plan(200) })).toEqual({ ...plan(200), burst: 200, costPerJob: 5 })
-  expect(await rateAfter('own', { rate: { ...plan(2), costPerJob: 0 } })).toEqual(plan(2))
+  expect(await rateAfter('own', { rate: plan(200) })).toEqual({ ...whole(200), costPerJob: 5 })
+  expect(await rateAfter('own', { rate: { ...plan(2), costPerJob: 0 } })).toEqual(whole(2))
   await queue.set({ rate: plan(300) })
   await expect(queue.set({ rate: plan(3) })).rejects.toThrow('costPerJob is 10')
   await expect(queue.set({ tenants: { rate: plan(4) } })).rejects.toThrow('costPerJob is 10')
@@ -247,6 +248,6 @@ test('a new rate inherits costPerJob, unless it has 0', async () => {
   expect(warnings.splice(0)).toEqual([expect.stringContaining('rate is not changed, because its costPerJob is 10')])
   await mq.queue('plans').set({ rate: { ...plan(3), costPerJob: 0 } })
   const after = await groups.set('$queues/plans', { tenants: { by: 'key', rate: { ...plan(4), costPerJob: 0 } } })
-  expect([after.rate, after.tenants!.rate, warnings]).toEqual([plan(3), plan(4), []])
-  expect(await rateAfter('new', { rate: plan(5) })).toEqual(plan(5))
+  expect([after.rate, after.tenants!.rate, warnings]).toEqual([whole(3), whole(4), []])
+  expect(await rateAfter('new', { rate: plan(5) })).toEqual(whole(5))
 })

@@ -9,26 +9,16 @@ const fail = () => Promise.reject(Object.assign(new Error('no answer'), { code: 
 
 test('a queue needs no declaration, is counted without a worker, and its first worker gets every job', async () => {
   const { mq } = await queueWorld()
-  const emails = mq.queue<string, number>('emails', { maxAttempts: 5 })
+  const emails = mq.queue<string, number>('emails', { inWorkMax: 5 })
   expect(await emails.counts()).toEqual(NO_JOBS)
   const jobs = await Promise.all(['a', 'bb'].map((value) => emails.add(value)))
   expect(await emails.counts()).toEqual({ ...NO_JOBS, queued: 2 })
-  expect(await admin(mq).groups.get('$queues/emails')).toMatchObject({ maxAttempts: 5, lag: 2 })
+  expect(await admin(mq).groups.get('$queues/emails')).toMatchObject({ inWorkMax: 5, lag: 2 })
   const ids: string[] = []
   emails.work(({ id, value }) => ids.push(id) && value.length)
   expect(await Promise.all(jobs.map((job) => job.result()))).toEqual([1, 2])
   expect(ids).toEqual(jobs.map(({ id }) => id))
   expect(await emails.counts()).toEqual({ ...NO_JOBS, done: 2 })
-})
-
-test('a worker overwrites a setting of a queue, and a producer does not', async () => {
-  const { mq } = await queueWorld()
-  const maxAttempts = async () => (await admin(mq).groups.get('$queues/q')).maxAttempts
-  await mq.queue('q', { maxAttempts: 2 }).add(1)
-  await mq.queue('q', { maxAttempts: 3 }).add(2)
-  expect(await maxAttempts()).toBe(2)
-  await mq.queue('q', { maxAttempts: 4 }).work(() => {}).ready
-  expect(await maxAttempts()).toBe(4)
 })
 
 test('a queue shares nothing with topics or with a queue below its name', async () => {

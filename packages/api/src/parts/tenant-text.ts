@@ -1,15 +1,16 @@
-import type { Rate, TenantInfo, TenantSettings } from '@gomq/protocol'
+import { isQuota, type Rate, type TenantInfo, type TenantSettings } from '@gomq/protocol'
 import { durationText, parseDuration } from '../units.js'
 import { countText } from './count-text.js'
 
 /**
  * A rate as people write it: `30/1m`, `100/1h+20` with a burst of 20, `200000/1m@250` with a `costPerJob` of 250, or
- * `none`.
+ * `none`. The default burst of a quota is left out.
  */
 export function rateText(rate: Rate | false | undefined): string {
   if (!rate) return 'none'
   const { count, perMs, burst, costPerJob } = rate
-  return `${count}/${durationText(perMs)}${burst ? `+${burst}` : ''}${costPerJob ? `@${costPerJob}` : ''}`
+  const hasBurst = burst && !(burst === count && isQuota(rate))
+  return `${count}/${durationText(perMs)}${hasBurst ? `+${burst}` : ''}${costPerJob ? `@${costPerJob}` : ''}`
 }
 
 const PERIODS: Readonly<Record<number, string>> = {

@@ -151,7 +151,7 @@ function optionOf(setting: GroupSetting): Option {
     case 'rate':
       return option(
         'rate',
-        ', such as 30/1m, 100/1h+20 with a burst of 20, or 200000/1m@250 to count cost with 250 prepaid for each job, which a later rate inherits unless it ends with @0; or none',
+        ', such as 30/1m, 100/1h+20 with a burst of 20, 1000/1d all at once, or 200000/1m@250 to count cost with 250 prepaid for each job, which a later rate inherits unless it ends with @0; or none',
       ).argParser(parseRateOption)
     case 'tenants':
       return option('how', `, such as ${TENANTS_EXAMPLES}`).argParser(

@@ -26,8 +26,13 @@ test('one permission covers the queues of a team, and tidying needs the permissi
   for (const each of [adder.queues(), adder.queue('shop/emails')]) expect((await each.counts()).queued).toBe(1)
   await expect(adder.queue('shop/emails').whenEmpty({ timeoutMs: 300 })).rejects.toMatchObject({ code: 'TIMEOUT' })
   await adder.queue('shop/emails', { inWorkMax: 7, keep: { dead: { count: 1 } } }).add('of the adder')
-  const { inWorkMax, keep } = await admin(root).groups.get('$queues/shop/emails')
-  expect([inWorkMax, keep?.dead]).toEqual([7, undefined])
+  await adder
+    .queue('shop/new', { inWorkMax: 7, keep: { dead: { count: 1 } }, deadLetterTopic: 'shop/x' })
+    .schedule('s', { everyMs: 3_600_000 })
+  for (const name of ['$queues/shop/emails', '$queues/shop/new']) {
+    const { inWorkMax, keep, deadLetterTopic } = await admin(root).groups.get(name)
+    expect([inWorkMax, keep?.dead, deadLetterTopic]).toEqual([0, undefined, `${name}/$dead`])
+  }
   await expect(team.queue('hr/pay').add(1)).rejects.toThrow('may not publish to the queue "hr/pay"')
   await expect(team.queue('hr/pay').counts()).rejects.toMatchObject(refused)
   await expect(team.queue('hr/pay').work(() => {}).ready).rejects.toMatchObject(refused)
