@@ -104,7 +104,8 @@ export class EngineQueue implements QueueCalls {
     const times = { groupReturnMs: RETURN_MS, nowMs: START_MS }
     this.bench = new GroupBench({ ...limits, ...times })
     this.bench.connect(CALLER, 'caller', { features: NATIVE })
-    this.#askQueue('create', { settings: groupSettingsOf(settings) })
+    // With `create` alone, a producer's attempts and retries would not be those of the queue.
+    for (const action of ['create', 'set'] as const) this.#askQueue(action, { settings: groupSettingsOf(settings) })
   }
 
   add(jobs: readonly NewJob[], group: string = QUEUE): (number | null)[] {
