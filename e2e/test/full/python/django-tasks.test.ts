@@ -53,7 +53,7 @@ test.for<{ settings: string; hook: string; env: Record<string, string> }>([
     for (const [queue, ofQueue] of Object.entries(kinds))
       for (const kind of ofQueue)
         expect(await (await mq.queue(queue).add({}, { kind, maxAttempts: 1 })).result(), kind).toBe(1)
-    const { id } = await mq.queue('default').add({}, { kind: 'shop.tasks.return_a_set' })
+    const { id } = await mq.queue('default').add({ args: [1] }, { kind: 'shop.tasks.decline', maxAttempts: 1 })
     await expect.poll(() => worker.stdout).toContain(`${id} is dead 1`)
   }
   const connections = async () => (await pool.query("select pid from pg_stat_activity where query = 'select 1'")).rows
