@@ -438,6 +438,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       canWait: null,
       lacksRoom: null,
       isUnstarted: null,
+      only: null,
     },
   ],
   [
@@ -456,6 +457,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       canWait: null,
       lacksRoom: null,
       isUnstarted: null,
+      only: null,
     },
   ],
   [
@@ -474,6 +476,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       canWait: null,
       lacksRoom: null,
       isUnstarted: null,
+      only: null,
     },
   ],
   [
@@ -492,6 +495,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       canWait: true,
       lacksRoom: null,
       isUnstarted: null,
+      only: null,
     },
   ],
   ['settled', { type: PacketType.SETTLED, requestId: 32, late: [100, 101], dying: null }],

@@ -35,7 +35,7 @@ export function JobSteps(props: {
     queued: job.wait ? 'Queued.' : `Waits for a worker${own ? waitReasonText(own) : ''}.`,
     inWork: `Running${took && ` for ${took}`}.`,
     retrying: `Attempt ${countText(attempt + 1)} is due at ${due}.`,
-    done: `Done${took && ` in ${took}`}.`,
+    done: `Done${took && ` in ${took}`}.${job.code === null ? '' : ' Its result is not stored.'}`,
     dead:
       attempt === 0
         ? 'Dead without an attempt.'

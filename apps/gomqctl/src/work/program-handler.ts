@@ -86,7 +86,7 @@ export class ProgramHandler implements Disposable {
     const isTerminated = end.signal === 'SIGTERM' || end.exitCode === 128 + constants.signals.SIGTERM
     if (isTerminated && this.closing.aborted && lateness === undefined) this.#abandon(failureOf(end, undefined))
     if (end.exitCode !== 0 || lateness !== undefined) throw failureOf(end, lateness)
-    return this.#parsed(resultOf(end), message)
+    return this.#parsed(resultOf(end))
   }
 
   [Symbol.dispose](): void {
@@ -117,13 +117,18 @@ export class ProgramHandler implements Disposable {
     throw cause
   }
 
-  /** The work is done, so a job whose output is not JSON is dead, and is not retried. */
-  #parsed(result: string | Uint8Array | undefined, message: GroupMessage): unknown {
+  /** The work is done, so a job whose output is not JSON is done too, and says why it has no result. */
+  #parsed(result: string | Uint8Array | undefined): unknown {
     if (result === undefined || this.#options.jsonResult !== true) return result
     try {
       return plainValueOf(result, 'the output').value
     } catch (error) {
-      return void message.fail(error as Error)
+      // The worker stores the error with which the encoding of a result fails.
+      return {
+        toJSON() {
+          throw error
+        },
+      }
     }
   }
 

@@ -146,18 +146,18 @@ test.for(['saves', 'returns'])('a handler that %s at the timeout of close keeps 
   expect(await job.result()).toEqual([1, does === 'saves' ? 230 : 0])
 })
 
-test.for(['ack', 'nack', 'fail', 'release'] as const)('a save after %s throws at once', async (outcome) => {
+test('a save after ack throws at once', async () => {
   const queue = (await queueWorld()).mq.queue('q')
   await queue.add(1)
   const saving = new Promise((resolve) =>
     queue.work((job) => {
-      void job[outcome]()
+      void job.ack()
       resolve(job.saveCheckpoint(1))
     }),
   )
   await expect(saving).rejects.toMatchObject({
     code: 'MESSAGE_REASSIGNED',
-    message: expect.stringContaining('call saveCheckpoint first'),
+    message: expect.stringContaining('await saveCheckpoint before the handler ends, and before ack'),
   })
 })
 

@@ -81,13 +81,13 @@ test('the output of a job is its result, and too much of it is none', async () =
   await work('exec sh', '-n', '4').finished
   expect([await text!.result(), [...((await bytes!.result()) as Uint8Array)]]).toEqual([text!.id, [0xff]])
   expect(await none!.result()).toBeUndefined()
-  await expect(flood!.result()).rejects.toMatchObject({ code: 'JOB_DEAD', cause: { code: 'MESSAGE_TOO_LARGE' } })
+  await expect(flood!.result()).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' })
   const [json, broken] = await Promise.all([`echo '{"n": 1}'`, 'echo {'].map(add))
   await work('exec sh', '-n', '2', '--json-result').finished
   expect(await json!.result()).toEqual({ n: 1 })
   await expect(broken!.result()).rejects.toMatchObject({
-    code: 'JOB_DEAD',
-    message: expect.stringContaining('the output'),
+    code: 'INVALID_ARGUMENT',
+    message: expect.stringMatching(/is done, but has no result: .*the output/),
   })
 })
 

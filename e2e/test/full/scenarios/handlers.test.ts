@@ -63,20 +63,17 @@ for (const [what, returned, read] of [
     expect(await job.result()).toEqual(read)
   })
 
-const UNSTORED_RESULT = { reason: 'a result that cannot be stored kills its job', shows: '{ done: +0, dead: 1 }' }
-
 for (const [what, lastCall] of [
   ['a circular response', () => circularResponse(200)],
   ['an instance with private fields', () => ({ total: new Money() })],
   ['a file of 8 MB', () => Buffer.alloc(8_000_000)],
 ] as const)
-  program(`a handler that returns ${what} is done`, { knownFault: UNSTORED_RESULT }, async (stage) => {
+  program(`a handler that returns ${what} is done`, async (stage) => {
     await expectDoneOnce(stage, lastCall)
   })
 
 program(
   'a webhook whose handler returns fetch(url) arrives once, although an operator retries the dead jobs',
-  { knownFault: { ...UNSTORED_RESULT, shows: 'requests: expected 2' } },
   async ({ queue }) => {
     let requests = 0
     const receiver = createServer((_, response) => response.end(String(++requests))).listen(0, '127.0.0.1')
@@ -118,23 +115,19 @@ program('a batch handler that returns the answer to its bulk insert inserts each
   expect(table).toEqual(backlog(25).map(({ value }) => value))
 })
 
-program(
-  'a batch handler that returns Promise.allSettled loses no mail that has failed',
-  { knownFault: { reason: 'what a batch handler returns is ignored', shows: "sent: expected [ 'ann' ]" } },
-  async ({ queue }) => {
-    const mails = queue<string>('mails')
-    const sent: string[] = []
-    const send = async ({ value, attempt }: { value: string; attempt: number }) => {
-      if (value === 'bob' && attempt === 1) throw new Error('the mailbox is busy')
-      sent.push(value)
-    }
-    mails.work((jobs) => Promise.allSettled(jobs.map(send)), { batch: { size: 10 } })
+program('a batch handler that returns Promise.allSettled loses no mail that has failed', async ({ queue }) => {
+  const mails = queue<string>('mails')
+  const sent: string[] = []
+  const send = async ({ value, attempt }: { value: string; attempt: number }) => {
+    if (value === 'bob' && attempt === 1) throw new Error('the mailbox is busy')
+    sent.push(value)
+  }
+  mails.work((jobs) => Promise.allSettled(jobs.map(send)), { batch: { size: 10 } })
 
-    await mails.addAll([{ value: 'ann' }, { value: 'bob' }])
-    await mails.whenEmpty()
-    expect(sent, 'sent').toEqual(['ann', 'bob'])
-  },
-)
+  await mails.addAll([{ value: 'ann' }, { value: 'bob' }])
+  await mails.whenEmpty()
+  expect(sent, 'sent').toEqual(['ann', 'bob'])
+})
 
 program('a job that saves its step and then postpones itself runs each step once', async ({ queue }) => {
   const onboarding = queue('onboarding')
@@ -154,7 +147,6 @@ program('a job that saves its step and then postpones itself runs each step once
 
 program(
   'a job that postpones itself and then saves its step, in the order of BullMQ, runs each step once',
-  { knownFault: { reason: 'a checkpoint after postpone is not stored', shows: "expected [ 'welcome', 'welcome' ]" } },
   async ({ queue }) => {
     const onboarding = queue('onboarding')
     const steps: string[] = []

@@ -36,14 +36,14 @@ test('it ends with the words of the broker if the group does not exist', async (
   expect([await python.exitCode, python.stderr]).toEqual([1, expect.stringContaining('NO_SUCH_GROUP')])
 })
 
-test('a job whose result cannot be stored is dead after one attempt', async () => {
+test('a job whose result cannot be stored is done after one attempt', async () => {
   await using mq = await connect(broker.url)
   await admin(mq).groups.set('odd', { filters: ['odd'], retry: { delaysMs: [3_600_000] } })
   const program = "import worker; worker.work('odd', lambda message, _: eval(message['value']))"
   startExample([broker.httpUrl], '-c', program)
   const resultOf = async (code: string) => (await mq.group('odd').add('odd', code)).result()
   for (const code of ["'x' * 20_000_000", "'x' * 5_000_000", 'chr(0xdce9)', 'object()', '3 ** 80', "float('nan')"])
-    await expect(resultOf(code), code).rejects.toMatchObject({ code: 'JOB_DEAD' })
+    await expect(resultOf(code), code).rejects.toThrow('is done, but has no result')
   expect(await resultOf('chr(0x44f) * 1_100_000')).toHaveLength(1_100_000)
 })
 

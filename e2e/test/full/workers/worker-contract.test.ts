@@ -105,12 +105,58 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
     expect(await hopeless.status()).toMatchObject({ state: 'dead', attempt: 1 })
   })
 
-  test('a job whose result cannot be stored is dead at once, and its caller hears why', async () => {
+  test('a job whose result cannot be stored is done, and its caller hears why', async () => {
     const { add, start } = await scene(kind)
-    const job = await add([['returnLong', 120_000]])
+    const jobs = [await add([['returnLong', 120_000]]), await add([['returnLong', 2_000_000]])]
     start()
-    await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD', cause: { code: 'MESSAGE_TOO_LARGE' } })
-    expect(await job.status()).toMatchObject({ state: 'dead', attempt: 1 })
+    for (const job of jobs) {
+      await expect(job.result()).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' })
+      expect(await job.status()).toMatchObject({ state: 'done', attempt: 1, code: 'MESSAGE_TOO_LARGE' })
+    }
+  })
+
+  test('a parent that reads such a result is dead at once, and one that reads none is done', async () => {
+    const { add, start } = await scene(kind)
+    const split: Step = ['split', [[['returnLong', 120_000]]]]
+    const [reader, other] = [await add([split, ['collect']]), await add([split, ['return', 'joined']])]
+    start()
+    await expect(reader.result()).rejects.toThrow(/job \w+ is done, but has no result/)
+    expect([await reader.status(), await other.result()]).toMatchObject([{ state: 'dead', attempt: 1 }, 'joined'])
+  })
+
+  test('output and a checkpoint after postpone, nack or release count, and no attempt passes them', async () => {
+    const { add, start, wait, open } = await scene(kind)
+    const worker = start({ concurrency: 4 })
+    const jobs = await Promise.all(
+      (['postpone', 'nack', 'release'] as const).map((how) => add([['decide', how], wait, ['write', how], ['save']])),
+    )
+    await expect.poll(() => linesOf(worker)).toHaveLength(3)
+    for (const job of jobs) expect(await job.status()).toMatchObject({ state: 'inWork' })
+    open()
+    const ends = jobs.map(async (job) => [(await shownOutput(job.output())).text, (await job.status()).attempt])
+    expect((await Promise.all(ends)).join(' ')).toBe('postpone,1 nack,2 release,1')
+    expect(linesOf(worker)).toHaveLength(3)
+  })
+
+  test('the first decision counts, whatever follows: another one, a result, an error or a time limit', async () => {
+    const { add, start, wait } = await scene(kind)
+    const later: Step[] = [['decide', 'postpone'], ['return', 1], ['failBefore', 9], wait]
+    const failed = await Promise.all(later.map((step) => add([['decide', 'fail'], step], { attemptTimeoutMs: 1_000 })))
+    const postponed = await add([['decide', 'postpone'], ['decide', 'fail'], ['save'], ['return', 'whole']])
+    start()
+    for (const job of failed) {
+      await expect(job.result()).rejects.toThrow('decided')
+      expect(await job.status()).toMatchObject({ state: 'dead', attempt: 1 })
+    }
+    expect([await postponed.result(), (await postponed.get()).attempt]).toEqual(['whole', 1])
+  })
+
+  test('a decision counts if a closing worker stops its handler', async () => {
+    const { add, start, wait } = await scene(kind)
+    const job = await add([['decide', 'fail'], wait])
+    const worker = start({ closeTimeoutMs: 100 })
+    await beginToClose(worker)
+    await expect(job.result()).rejects.toThrow('decided')
   })
 
   test('a time limit stops the handler, and the next attempt begins when it has ended', async () => {

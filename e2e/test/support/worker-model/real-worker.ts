@@ -27,6 +27,8 @@ export class RealWorker implements Player {
   readonly #running = new Set<QueueJob<Task>>()
   /** The jobs that a closing worker has stopped at a checkpoint. */
   readonly #aborted = new Set<QueueJob<Task>>()
+  /** What handlers have decided. The worker sends that when their call has ended. */
+  readonly #decisions = new WeakMap<QueueJob<Task>, Outcome>()
   #proxy!: FaultProxy
   #mq!: GomqClient
   #worker!: { readonly ready: Promise<unknown>; close(): Promise<void> }
@@ -104,7 +106,7 @@ export class RealWorker implements Player {
   }
 
   postpone(job: QueueJob<Task>, delayMs: number, options: object): Promise<void> {
-    this.#end(job, { is: 'returned', delayMs })
+    this.#decisions.set(job, { is: 'returned', delayMs })
     return job.postpone(delayMs, options)
   }
 
@@ -145,7 +147,7 @@ export class RealWorker implements Player {
   async #work(job: QueueJob<Task>): Promise<void> {
     const { work } = job.value
     if (work === 'fails') {
-      this.#end(job, { is: 'retry', error: 'no', delayMs: null })
+      this.#decisions.set(job, { is: 'retry', error: 'no', delayMs: null })
       void job.nack({ reason: 'no' })
     } else if (work === 'holds' || work === 'checkpoints') {
       if (this.#mayHold) await new Promise<void>((goOn) => this.held.set(job, goOn))
@@ -197,7 +199,8 @@ export class RealWorker implements Player {
       () => 'stored',
       (error) => (error instanceof GomqError ? error.code : String(error)),
     )
-    const expected = !this.#running.has(job) ? 'MESSAGE_REASSIGNED' : this.#isClosing ? 'ABORTED' : 'stored'
+    const isStopped = this.#isClosing && !this.#decisions.has(job)
+    const expected = !this.#running.has(job) ? 'MESSAGE_REASSIGNED' : isStopped ? 'ABORTED' : 'stored'
     if (answer !== expected) faults.push(`the checkpoint of job ${id} is ${answer}, and not ${expected}`)
     if (answer === 'ABORTED') this.#aborted.add(job)
     if (this.#running.has(job)) checkpoints.set(id, checkpoint)
@@ -205,6 +208,6 @@ export class RealWorker implements Player {
   }
 
   #end(job: QueueJob<Task>, outcome: Outcome): void {
-    if (this.#running.delete(job)) this.#referee.model.settle(job.value.id, outcome)
+    if (this.#running.delete(job)) this.#referee.model.settle(job.value.id, this.#decisions.get(job) ?? outcome)
   }
 }

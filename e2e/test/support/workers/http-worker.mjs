@@ -43,6 +43,8 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs = timeoutMs, ...ite
       if (cost === more) reports = reports.then(() => extend({ cost }))
     },
     postpone: (delayMs, pauses) => (decided ??= { outcome: 'returned', delayMs, ...pauses }),
+    nack: () => (decided ??= { outcome: 'retry' }),
+    release: () => (decided ??= { outcome: 'returned' }),
     fail: (reason) => (decided ??= { outcome: 'dead', reason }),
     async write(chunk) {
       sequence = (await request('POST', 'jobs/output', { id, receipt, sequence, chunks: [chunk] })).sequence
@@ -63,7 +65,11 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs = timeoutMs, ...ite
       isSuspended = true
     },
     async *results() {
-      yield* (await request('GET', `jobs/children?id=${id}`)).children
+      for (const child of (await request('GET', `jobs/children?id=${id}`)).children) {
+        const lacksResult = child.state === 'done' && child.code !== null
+        if (lacksResult) stop({ outcome: 'dead', reason: `job ${child.id} is done, but has no result: ${child.error}` })
+        yield child
+      }
     },
   }
   const keeping = setInterval(extend, 300)

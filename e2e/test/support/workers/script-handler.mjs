@@ -3,6 +3,8 @@
 import { existsSync, writeSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 
+const DECISIONS = { postpone: [1], nack: [], release: [], fail: ['decided'] }
+
 export default async function runScript(job) {
   const say = (text) => writeSync(1, `${text}\n`)
   const lastCost = job.value.find(([does]) => does === 'chargeAtStop')?.[1]
@@ -13,6 +15,7 @@ export default async function runScript(job) {
     else if (does === 'log') job.log(argument)
     else if (does === 'progress') job.progress(argument)
     else if (does === 'charge') job.charge(argument)
+    else if (does === 'decide') await job[argument](...DECISIONS[argument])
     else if (does === 'crash') process.kill(process.pid, 'SIGKILL')
     else if (does === 'sleep') {
       say(`process ${process.pid}`)

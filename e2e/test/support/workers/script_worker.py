@@ -46,6 +46,10 @@ def take_step(job, at, does, argument=None):
         return job.postpone(delay_ms=1), True
     elif does == 'pauseTwice' and job.postponements < 2:
         return job.postpone(delay_ms=10, **{f'whole_{argument}': True}), True
+    elif does == 'decide' and argument in ('postpone', 'release'):
+        return job.postpone(delay_ms=int(argument == 'postpone')), False
+    elif does == 'decide':
+        return job.nack() if argument == 'nack' else job.fail('decided'), False
     elif does == 'deadLetter':
         return job.fail(argument), True
     elif does == 'split':

@@ -8,6 +8,8 @@ export type Step =
   | readonly ['say' | 'log' | 'deadLetter', text: string]
   | readonly ['write' | 'progress' | 'return', value: unknown]
   | readonly ['save' | 'postponeOnce' | 'collect']
+  /** Makes this decision, and goes on. Python has no `release`, and postpones for no time instead. */
+  | readonly ['decide', decision: 'postpone' | 'nack' | 'release' | 'fail']
   /** Kills the process of its handler. */
   | readonly ['crash']
   /** Throws in the attempts before this one. */

@@ -1,7 +1,6 @@
 import { isOfQueue, queueOf } from '@gomq/protocol'
 import { localMembers } from '@gomq/protocol/node'
 import type { Membership } from '../session/groups/membership.js'
-import { addHold } from '../session/session.js'
 import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'
 import { abortError, onAbort, withSignal } from './abort.js'
 import type { ClientDriver } from './client-driver.js'
@@ -110,7 +109,6 @@ export class Consumers {
         isFlushDue: () => this.#driver.isFlushDue,
         leave,
         commit: this.#port.commit,
-        hold: (hold) => addHold(this.#driver.session, hold),
         publish: this.#port.publish,
         handleWindow: (group, isFull, openMessages) =>
           this.#driver.listeners.emit('groupWindow', { subscription: group, isFull, openMessages }),

@@ -25,5 +25,6 @@ export { checkJob, newJobsIn, type QueueTarget, queueJobRequest, queueTarget } f
 export { skipWildcardWarnings } from './subscribing/wildcard-warning.js'
 export { type BrokerView, type Fence, type FencedAck, fenceOf, type LogPosition } from './transactions/fence.js'
 export { areOtherLogs, isSameLog, logViewOf, otherLogText, viewerOf } from './transactions/log-view.js'
+export { type BatchEnds, endsOfBatch } from './workers/batches/batch-ends.js'
 export { runsOnce } from './workers/last-attempt.js'
 export { leaveDeathsToOthers } from './workers/worker.js'

@@ -12,6 +12,8 @@ export const attempt: unique symbol = Symbol.for('gomq.member.attempt')
 /** A member of `Job`. */
 export const awaitsOtherThan: unique symbol = Symbol.for('gomq.member.awaitsOtherThan')
 /** A member of `GroupMessage`. */
+export const calls: unique symbol = Symbol.for('gomq.member.calls')
+/** A member of `GroupMessage`. */
 export const cancel: unique symbol = Symbol.for('gomq.member.cancel')
 /** A member of `TypedTopic`. */
 export const checkValue: unique symbol = Symbol.for('gomq.member.checkValue')

@@ -6,6 +6,7 @@ import { DestinationNames } from './otel/destination-names.js'
 import { headersOf, linksTo, publishedIn, withBaggageOf } from './otel/message-context.js'
 import { Operation } from './otel/operation.js'
 import type { Message } from './subscribing/message.js'
+import { rejectionIn } from './workers/batches/batch-ends.js'
 
 /** Options of {@link openTelemetry}. */
 export interface OpenTelemetryOptions {
@@ -121,7 +122,9 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
         const result = await context.with(operation.context, handle)
         // A handler may call `nack` or `fail` without throwing.
         const failed = ofGroup.find(({ [internal.outcome]: outcome }) => outcome === 'retry' || outcome === 'dead')
+        const rejected = rejectionIn(result)
         if (failed !== undefined) operation.fail(failed[internal.failure] ?? 'the handler gave no reason')
+        else if (rejected !== undefined) operation.fail(rejected.reason)
         else operation.endAfter(Object(messages[0])[LATE_FAILURE])
         return result
       }, isHandedOver)

@@ -18,7 +18,6 @@ import {
 } from '@gomq/protocol'
 import { oldBrokerError } from './broker-version.js'
 import { ConnectRequest, type ConnectRequestOptions } from './connect-request.js'
-import type { HoldRequest } from './groups/hold-requests.js'
 import { Membership } from './groups/membership.js'
 import type { MembershipListener, MembershipRequest } from './groups/membership-request.js'
 import { Memberships, type MembershipsPort } from './groups/memberships.js'
@@ -295,11 +294,6 @@ export class ClientSession {
     this.#requests.ask(request, waiter, nowMs, timeoutMs)
   }
 
-  /** See `HoldRequests.add`. @internal */
-  hold(request: HoldRequest): () => void {
-    return this.#memberships.holds.add(request)
-  }
-
   /** See {@link Memberships.leave}. */
   leave(membership: Membership, waiter: Waiter<void>, nowMs: number): void {
     this.#nowMs = nowMs
@@ -559,9 +553,4 @@ export class ClientSession {
 
 function unexpected(packet: Packet): GomqError {
   return new GomqError('PROTOCOL_ERROR', `the broker sent packet type ${packet.type}, which is not allowed here`)
-}
-
-/** Adds a hold to a session. @returns what ends the hold with the next flush */
-export function addHold(session: ClientSession, request: HoldRequest): () => void {
-  return session.hold(request)
 }

@@ -91,7 +91,7 @@ export class JobTable {
   readonly results: JobResults = new JobResults()
   /** By row id, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
   readonly withheld: Map<number, { count: number; readonly waiting: (() => void)[] }> = new Map()
-  /** By id, the jobs that are withheld because a handler has released them, and may still save. */
+  /** By id, the jobs that a client of 0.13.0 holds. See `JobHolds`. */
   readonly holds: Map<string, { readonly holder: JobHolder; readonly connectionId: number; release(): void }> =
     new Map()
   /** @internal By row id: the offset of a value that the job's worker has saved, until that has committed. */

@@ -1,4 +1,5 @@
 import type { GroupMessage, WorkHandler } from '@gomq/client'
+import { type BatchEnds, endsOfBatch } from '@gomq/client/internal'
 import type { Handler, NamedHandler } from './decorators.js'
 import { MethodLimits } from './method-limits.js'
 import { areRivals, overlap, shareTopic } from './start-checks.js'
@@ -24,7 +25,9 @@ export class GroupMethods {
     for (const other of sharing) this.#methods.get(other)!.sharing.push(method)
     this.#methods.set(method, {
       sharing: [...sharing, method],
-      limits: new MethodLimits(method.options, method.handle),
+      limits: new MethodLimits(method.options, (work) =>
+        Array.isArray(work) ? endsOfBatch(work, (batch) => method.handle(batch as never)) : method.handle(work),
+      ),
     })
   }
 
@@ -39,21 +42,34 @@ export class GroupMethods {
     }
   }
 
-  /** @returns the first result of a method that takes the work in the form in which it came */
+  /** A message has the first result that a method returns for it. No method gets it after it has failed. */
   async #callAll(own: Method, sharing: readonly Method[], work: GroupMessage | GroupMessage[]): Promise<unknown> {
     const called = new Map<unknown, GroupMessage[]>()
-    let result: unknown
+    const ends = new Map<GroupMessage, BatchEnds[number]>([work].flat().map((each) => [each, fulfilled(undefined)]))
+    const note = (message: GroupMessage, end: BatchEnds[number]) => {
+      const earlier = ends.get(message)!
+      if (end.status === 'rejected' || (earlier.status === 'fulfilled' && earlier.value == null)) ends.set(message, end)
+    }
     for (const method of sharing) {
       const before = called.get(method.identity) ?? []
-      const messages = [work].flat().filter((each) => !before.includes(each) && (method === own || names(method, each)))
+      const wants = (each: GroupMessage) => !before.includes(each) && (method === own || names(method, each))
+      const messages = [work].flat().filter((each) => wants(each) && ends.get(each)!.status === 'fulfilled')
       called.set(method.identity, [...before, ...messages])
       for (const each of callsOf(method, messages)) {
         const returned = await this.#methods.get(method)!.limits.call(each)
-        if (Array.isArray(each) === Array.isArray(work)) result ??= returned
+        if (!Array.isArray(each)) note(each, fulfilled(returned))
+        else for (const [i, end] of ((returned ?? []) as BatchEnds).entries()) note(each[i]!, end)
       }
     }
-    return result
+    if (Array.isArray(work)) return [...ends.values()]
+    const end = ends.get(work)!
+    if (end.status === 'rejected') throw end.reason
+    return end.value
   }
+}
+
+function fulfilled(value: unknown): BatchEnds[number] {
+  return { status: 'fulfilled', value }
 }
 
 function names({ filters }: Handler, { topic }: GroupMessage): boolean {

@@ -170,3 +170,34 @@ test('timeoutMs counts only the time of its own method, and frees the place of a
   expect(hung.map(({ reason }) => reason?.code)).toEqual(['TIMEOUT'])
   expect(logged.filter((line) => line.includes('did not end within 40 ms'))).toHaveLength(1)
 })
+
+test('the items of a batch method end their own messages, also in parts and beside other methods', async () => {
+  const [methods, last] = [new GroupMethods(), [] as string[]]
+  const send = async ({ topic }: GroupMessage) => (topic === 'b' ? Promise.reject(new Error('no b')) : `sent ${topic}`)
+  const all = [
+    [{ batch: { size: 3 } }, () => {}],
+    [{ batch: { size: 2 } }, (batch: GroupMessage[]) => Promise.allSettled(batch.map(send))],
+    [{}, ({ topic }: GroupMessage) => last.push(topic)],
+  ] as const
+  const [batches, , single] = all.map(([options, handle], identity) => {
+    const method = { label: 'm', identity, filters: '+', options: { group: 'g', ...options }, handle: handle as never }
+    methods.add(method)
+    return method
+  })
+  const ends = await methods.workerOf(batches!).handle(['a', 'b', 'c'].map((topic) => messageOf(topic)) as never)
+  expect(ends).toMatchObject([{ value: 'sent a' }, { reason: { message: 'no b' } }, { value: 'sent c' }])
+  expect(last).toEqual(['a', 'c'])
+  await expect(methods.workerOf(single!).handle(messageOf('b'))).rejects.toThrow('no b')
+})
+
+test('a batch method gives each job its result', async () => {
+  class Doubler {
+    @GomqWorker('orders', { group: 'shop', batch: { size: 2, waitMs: 600_000 } })
+    handle(ids: number[]) {
+      return ids.map(async (id) => 2 * id)
+    }
+  }
+  const mq = (await startApp([Doubler])).get(GomqClient)
+  const jobs = await Promise.all([1, 2].map((id) => mq.group('shop').add('orders', id)))
+  expect(await Promise.all(jobs.map((job) => job.result()))).toEqual([2, 4])
+})

@@ -1,4 +1,4 @@
-import { GomqError } from '../errors.js'
+import { ERROR_TABLE, type ErrorCode, GomqError } from '../errors.js'
 import type { JobResult } from '../packets/job.js'
 import { packValue } from '../value/value-writer.js'
 
@@ -23,7 +23,6 @@ export function missingResultError(job: {
   readonly error: string | null
 }): GomqError | undefined {
   if (job.state !== 'done' || job.code === null) return undefined
-  // A worker may have sent any code, and readers send their request again after some.
-  const code = job.code === 'MESSAGE_TOO_LARGE' ? job.code : 'INVALID_ARGUMENT'
+  const code = Object.hasOwn(ERROR_TABLE, job.code) ? (job.code as ErrorCode) : 'INVALID_ARGUMENT'
   return new GomqError(code, `job ${job.id} is done, but has no result: ${job.error}`, { retriable: false })
 }

@@ -302,6 +302,11 @@ export interface SettlePacket {
   readonly lacksRoom?: boolean | null | undefined
   /** For `returned`: whether the program never got the messages. They then do not count for a rate. */
   readonly isUnstarted?: boolean | null | undefined
+  /**
+   * With `pauses`, for a handler that still runs: `pause` begins the pause, and the member keeps the messages. `outcome`
+   * follows at the handler's end. Missing or null: the packet does both.
+   */
+  readonly only?: 'pause' | 'outcome' | null | undefined
 }
 
 /** The outcome of the messages is safe. */
@@ -553,6 +558,7 @@ export const SETTLE: PacketTable<SettlePacket> = {
     canWait: addedLater(bool),
     lacksRoom: addedLater(bool),
     isUnstarted: addedLater(bool),
+    only: addedLater(oneOf('pause', 'outcome')),
   },
 }
 

@@ -145,7 +145,7 @@ export interface LoggedLine {
  * - `update` with a `holder` changes the value of a job that this worker runs.
  * - `set` gives the queue the `settings`, `workers` lists its workers, and `delete` deletes it if it exists.
  *
- * With the feature `job-holds`, a `holder` sends `hold` before it releases its job, so a payload update can follow.
+ * Only a client of 0.13.0 sends `hold`, as a `holder` before it releases its job, so a payload update can follow.
  * No worker gets the job until `unhold`, until the holder is lost, or for `holdMs`. On a new connection it sends `hold`
  * again before JOIN.
  *

@@ -112,7 +112,7 @@ test('a result comes back as any published value does', async () => {
   expect(got.map((each) => (each instanceof Uint8Array ? Uint8Array.from(each) : each))).toEqual(results)
 })
 
-test('a job whose result cannot be stored is dead, and results of the largest size fit into their packets', async () => {
+test('a job whose result cannot be stored is done, and results of the largest size fit into their packets', async () => {
   const { group, work, events } = await startJobWorld({ options: { 'message-bytes-max': '100KiB' } })
   const circle = { parts: [] as unknown[] }
   circle.parts.push(circle)
@@ -120,34 +120,27 @@ test('a job whose result cannot be stored is dead, and results of the largest si
   const [circular, large, ...others] = await Promise.all(results.map((_, i) => group.add('t', String(i))))
   work(({ text }) => results[Number(text)], { concurrency: 30 })
   const path = expect.stringContaining('result.parts[0]')
-  await expect(circular!.result()).rejects.toMatchObject({
-    code: 'JOB_DEAD',
-    cause: { code: 'INVALID_ARGUMENT' },
-    message: path,
-  })
-  await expect(large!.result()).rejects.toMatchObject({ code: 'JOB_DEAD', cause: { code: 'MESSAGE_TOO_LARGE' } })
-  expect(await large!.status()).toMatchObject({ state: 'dead', attempt: 1 })
+  await expect(circular!.result()).rejects.toMatchObject({ code: 'INVALID_ARGUMENT', retriable: false, message: path })
+  await expect(large!.result()).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' })
+  expect(await large!.status()).toMatchObject({ state: 'done', attempt: 1, code: 'MESSAGE_TOO_LARGE' })
   for (const job of others) expect(await job.result()).toHaveLength(100_000)
-  await expect
-    .poll(() => events.toSorted())
-    .toEqual(results.map((_, i) => `${i < 2 ? 'dead' : 'completed'} ${i}`).sort())
+  await expect.poll(() => events.toSorted()).toEqual(results.map((_, i) => `completed ${i}`).sort())
 })
 
-test.for(['ack', 'transaction'])('%s refuses a result that cannot be stored, and the job is dead', async (how) => {
-  const { mq, group, work } = await startJobWorld()
-  const [options, refusals] = [{ result: Symbol() }, [] as unknown[]]
+test.for(['ack', 'transaction'])('%s finishes a job whose result cannot be stored', async (how) => {
+  const { mq, other, group, work, events } = await startJobWorld()
+  const [options, next] = [{ result: Symbol() }, await mq.subscribe('next')]
   work(async (message) => {
-    try {
-      await (how === 'ack' ? message.ack(options) : mq.transaction().ack(message, options).commit())
-    } catch (error) {
-      refusals.push(error)
-      throw error
-    }
+    if (how === 'ack') await message.ack(options).then(() => other.publish('next', 'sent'))
+    else await other.transaction().publish('next', 'sent').ack(message, options).commit()
   })
   const job = await group.add('t', 'x')
-  await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
-  expect(await job.status()).toMatchObject({ attempt: 1 })
-  await expect.poll(() => refusals).toMatchObject([{ code: 'INVALID_ARGUMENT' }])
+  await expect(job.result()).rejects.toMatchObject({
+    code: 'INVALID_ARGUMENT',
+    message: expect.stringContaining('is done, but has no result'),
+  })
+  expect([(await job.status()).state, (await next.next()).value!.text]).toEqual(['done', 'sent'])
+  await expect.poll(() => events).toEqual(['completed x'])
 })
 
 test('a loop and a transaction give a result with the acknowledgement, and passed-on headers make no job', async () => {

@@ -145,7 +145,7 @@ test('progress, signal, result, results() and jobId work in a thread', async () 
       if (message.text === 'function') return () => {}
       if (message.text === 'acks') return message.ack({ result: 'acked' })
       const ends = []
-      for await (const { state, result, code } of message.results()) ends.push(result ?? code ?? state)
+      for await (const child of message.results()) ends.push(child.code ?? child.result ?? child.state)
       return { id: message.jobId, ends, method() {} }
     }`,
   )
@@ -159,5 +159,5 @@ test('progress, signal, result, results() and jobId work in a thread', async () 
   const ends = ['cancelled', 'cancelled', 'INVALID_ARGUMENT', 'acked']
   expect(await parent.result()).toEqual({ id: parent.id, ends })
   expect(events.slice(0, 2)).toEqual(['cancelled computes', 'cancelled waits'])
-  expect(await jobs[2]!.status()).toMatchObject({ state: 'dead', attempt: 1 })
+  expect(await jobs[2]!.status()).toMatchObject({ state: 'done', attempt: 1, code: 'INVALID_ARGUMENT' })
 })

@@ -198,22 +198,6 @@ test.for(['postpone', 'nack'])('a step that is saved after %s runs once, beside 
   expect(steps).toEqual(['charge', 'ship'])
 })
 
-test.for(['postpone', 'pause', 'nack'])('after one save has come too late for a %s, no step repeats', async (how) => {
-  const queue = (await queueWorld()).mq.queue('q', { retry })
-  const steps: unknown[] = []
-  const [repeated, refused] = [gate(), gate()]
-  const handler = async (job: QueueJob) => {
-    if (steps.push(job.value) === 2) await Promise.all([repeated.open(), refused.opened])
-    if (job.value === 'ship') return
-    await (how === 'nack' ? job.nack() : job.postpone(1, { wholeGroup: how === 'pause' }))
-    await Promise.all([repeated.opened, delay(100)])
-    await job.update({ value: 'ship' }).catch(refused.open)
-  }
-  queue.work(handler, { concurrency: 4 })
-  for (const value of ['first', 'second']) await (await queue.add(value)).result()
-  expect(steps).toEqual(['first', 'first', 'ship', 'second', 'ship'])
-})
-
 const SLOW_HANDLER = `export default async (work) => {
   const [job] = [work].flat()
   if (job.value === 'ship') return
@@ -238,9 +222,8 @@ test.for(['function', 'thread', 'batch'])('no attempt passes a slow %s', async (
   }
 })
 
-test.for(['reconnect', 'crash', 'stop'] as const)('a hold outlasts a %s', async (fault) => {
-  const { mq, broker } = await queueWorld({ http: true })
-  const waits: unknown[] = []
+test.for(['reconnect', 'crash', 'stop'] as const)('a decision waits for its handler through a %s', async (fault) => {
+  const { mq, broker } = await queueWorld()
   const queue = mq.queue('q')
   const steps: unknown[] = []
   const handler = async (job: QueueJob) => {
@@ -248,14 +231,12 @@ test.for(['reconnect', 'crash', 'stop'] as const)('a hold outlasts a %s', async 
     await job.postpone(0)
     await (fault === 'reconnect' ? broker.dropConnections() : broker[fault]().then(() => broker.start()))
     await (await queue.add('later')).result()
-    waits.push((await admin(broker.httpUrl!).jobs.get(job.id)).wait)
     await delay(100)
     await job.update({ value: 'ship' })
   }
   queue.work(handler, { concurrency: 2 })
   await (await queue.add('charge')).result()
   expect(steps).toEqual(['charge', 'later', 'ship'])
-  expect(waits).toMatchObject([{ reason: 'busy', worker: expect.any(String) }])
 })
 
 test('a new amount that equals the stored input is refused', async () => {
@@ -263,23 +244,6 @@ test('a new amount that equals the stored input is refused', async () => {
   const queue = (await queueWorld()).mq.queue('q', { schema })
   queue.work(async (job) => [await codeOf(job.update({ value: { open: 100 } })), job.value.open])
   expect(await (await queue.add({ open: 100 })).result()).toEqual(['INVALID_ARGUMENT', 10_000])
-})
-
-test('after a restart of the broker, only the last handler that has postponed a job saves', async () => {
-  const { mq, broker } = await queueWorld()
-  await using anonymous = await connect(broker.url)
-  const [calls, end] = [[] as QueueJob[], gate()]
-  const handler = (own: QueueJob) => own.postpone(calls.push(own) === 1 ? 0 : 3_600_000).then(() => end.opened)
-  // The second attempt waits for the first handler, for 5 s or this timeout.
-  anonymous.queue('q', { ackTimeoutMs: 5_000 }).work(handler, { concurrency: 2 })
-  const job = await mq.queue('q').add('first')
-  await expect.poll(() => calls.length).toBe(2)
-  await reaches(job, { state: 'delayed' })
-  await broker.stop()
-  const codes = Promise.all(calls.map((own, value) => codeOf(own.update({ value }))))
-  await broker.start()
-  expect([await codes, (await job.get()).value]).toEqual([['MESSAGE_REASSIGNED', 'stored'], 1])
-  end.open()
 })
 
 test('a save outlasts an outage that is longer than the timeout of requests', async () => {
@@ -292,36 +256,6 @@ test('a save outlasts an outage that is longer than the timeout of requests', as
     return own.value
   })
   expect(await job.result()).toBe(1)
-})
-
-test('a job that pauses its queue runs first afterwards, even if its handler has not returned', async () => {
-  const queue = (await queueWorld()).mq.queue('q', { inWorkMax: 1 })
-  const [runs, end] = [[] as unknown[], gate()]
-  await queue.addAll([{ value: 0 }, { value: 1 }])
-  const handler = (job: QueueJob) =>
-    runs.push(job.value) === 1 && job.postpone(50, { wholeGroup: true }).then(() => end.opened)
-  queue.work(handler, { concurrency: 2 })
-  await queue.whenEmpty()
-  end.open()
-  expect(runs).toEqual([0, 0, 1])
-})
-
-test('a postponement is stored when it resolves, and its hold ends with the client', async () => {
-  const { mq, broker } = await queueWorld()
-  const [other, end, postponed] = [await connect(broker.url), gate(), gate()]
-  const job = await mq.queue('q', { ackTimeoutMs: 3_600_000 }).add(0)
-  other.queue('q').work(async (own) => {
-    await own.postpone(3_600_000)
-    postponed.open()
-    await end.opened
-  })
-  await postponed.opened
-  expect((await job.get()).state).toBe('delayed')
-  await other.close()
-  await job.runNow()
-  mq.queue('q').work(() => {})
-  await reaches(job, { state: 'done' })
-  end.open()
 })
 
 test.for(['first', 'latest', 'older'])('computed fields refuse no save that starts from the %s value', async (from) => {

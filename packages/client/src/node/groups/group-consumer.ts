@@ -10,7 +10,6 @@ import {
   uncountedChargeWarning,
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import type { HoldRequest } from '../../session/groups/hold-requests.js'
 import type { HeldMessage, Membership } from '../../session/groups/membership.js'
 import type { MembershipListener } from '../../session/groups/membership-request.js'
 import { reassigned } from '../../session/groups/message-losses.js'
@@ -30,6 +29,8 @@ import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batch
 import { MessageIterator, type MessageSource } from '../subscribing/message-iterator.js'
 import { ReaderQueue } from '../subscribing/reader-queue.js'
 import { silent } from '../subscribing/silent.js'
+import { Attempt } from './attempt.js'
+import type { AttemptedMessage } from './attempt-calls.js'
 import type { GroupMessage } from './group-message.js'
 import type { GroupMessageOwner } from './group-message-owner.js'
 import { GroupSubscription } from './group-subscription.js'
@@ -50,8 +51,6 @@ export interface GroupConsumerOwner extends JobPort {
   leave(membership: Membership): Promise<void>
   /** See `GroupMessageOwner.commit`. */
   commit(message: TransactedMessage, children: readonly ChildJob[]): Promise<unknown>
-  /** See `HoldRequests.add`. */
-  hold(request: HoldRequest): () => void
   readonly publish: MessageOwner['publish']
   readonly parsesJson: boolean | 'always'
   handleWindow(subscription: GroupSubscription, isFull: boolean, openMessages: number): void
@@ -126,16 +125,23 @@ export class GroupConsumer<T = unknown> {
         })
         return settled
       },
+      pause: (held, outcome) => {
+        const settlement = held.dispatch.membership.pause(held, outcome)
+        // If the handler ends in this turn, its outcome shares the write.
+        owner.flushAfterTurn()
+        return this.#answerTo(settlement).then((answer) => {
+          const error = answer(held.offset)
+          if (error !== null) throw error
+        })
+      },
       extend: (held, ms) => {
         if (ms === Number.POSITIVE_INFINITY) held.deadlineMs = ms
         else held.deadlineMs = Math.max(held.deadlineMs, owner.nowMs() + (ms ?? this.settings!.ackTimeoutMs))
       },
       traits: ({ offset, dispatch: { membership, interruptions, postponements, suspensions } }) => {
-        const { maxAttempts, ackTimeoutMs, retry, tenants } = membership.settings ?? {}
+        const { maxAttempts, tenants } = membership.settings ?? {}
         return {
           maxAttempts,
-          ackTimeoutMs,
-          retry,
           interruptions,
           postponements: postponements?.get(offset),
           suspension: suspensions?.get(offset),
@@ -172,19 +178,6 @@ export class GroupConsumer<T = unknown> {
         const holder = { member: membership.memberId, dispatchId: number }
         await askAboutQueue(patientPort, membership.request.group, { action: 'write', id, output, holder })
         held.written = output.sequence + Math.max(1, output.chunks.length)
-      },
-      hold: ({ dispatch: { membership, number } }, id, holdMs) => {
-        const end = owner.hold({
-          group: membership.request.group,
-          member: membership.memberId,
-          dispatchId: number,
-          id,
-          holdMs,
-        })
-        return () => {
-          end()
-          owner.flushAfterTurn()
-        }
       },
       children: async (id, from) =>
         (await askAboutJob(owner, this.#membership.request.group, id, { action: 'children', from })).jobs,
@@ -382,7 +375,7 @@ export class GroupConsumer<T = unknown> {
       { header: null, ranges: null, payload: batch, topics: columnOf([topic]) },
       crc32,
     )
-    return new (messageClassOf(topic))(records, 0, this.#messageOwner, this.#groupOwner, held)
+    return this.#messageOf(records, 0, topic, held as HeldMessage)
   }
 
   #reportReaders(): void {
@@ -436,20 +429,16 @@ export class GroupConsumer<T = unknown> {
   #takeMessage(nowMs: number): GroupMessage<T> | undefined {
     const membership = this.#membership
     const held = membership.take(nowMs)
-    return (
-      held &&
-      new (messageClassOf(membership.records.topic))(
-        membership.records,
-        membership.index,
-        this.#messageOwner,
-        this.#groupOwner,
-        held,
-      )
-    )
+    return held && this.#messageOf(membership.records, membership.index, membership.records.topic, held)
+  }
+
+  #messageOf(records: DeliveredRecords, index: number, topic: string, held: HeldMessage): GroupMessage<T> {
+    const attemptOf = (message: AttemptedMessage) => new Attempt(message, this.#groupOwner, held)
+    return new (messageClassOf(topic))(records, index, this.#messageOwner, attemptOf)
   }
 }
 
 /** What the session knows of a message. */
 function heldOf<T>(message: GroupMessage<T>): HeldMessage {
-  return message[internal.attempt].held as HeldMessage
+  return message[internal.attempt].held
 }

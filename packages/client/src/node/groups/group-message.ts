@@ -9,19 +9,24 @@ import {
   validateRetryDelay,
 } from '@gomq/protocol'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
-import { endsOf, type JobEnd, packProgress } from '../jobs/job-results.js'
+import { endsOf, type JobEnd, packedResultOf, packProgress } from '../jobs/job-results.js'
 import * as internal from '../member-keys.js'
 import { checkExtraOptions, checkIfOptions } from '../options/extra-options.js'
 import { checkOptions, flag, optionRules, refuse, unchecked } from '../options/option-rules.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
-import { Attempt } from './attempt.js'
-import type { GroupMessageOwner, HeldState } from './group-message-owner.js'
-import type { WatchedCall } from './watched-call.js'
+import { silent } from '../subscribing/silent.js'
+import type { Attempt } from './attempt.js'
+import type { AttemptCalls, AttemptedMessage } from './attempt-calls.js'
+import { markRefused } from './refused-saves.js'
+import { unlessRefused, type WatchedCall } from './watched-call.js'
 
 /** Options of `message.ack` and `transaction.ack`. */
 export interface AckOptions {
-  /** The result of a job, for `job.result()`: any value that can be published. Ignored if the message is no job. */
+  /**
+   * The result of a job, for `job.result()`: any value that can be published. With another value the job is done, and a
+   * reader of its result gets an error. Ignored if the message is no job.
+   */
   readonly result?: unknown
 }
 
@@ -59,6 +64,9 @@ const POSTPONE_RULES = optionRules<PostponeOptions>({ wholeTenant: flag, wholeGr
 /**
  * A message of a consumer group. No other consumer gets it until this consumer settles it, or until `ackTimeoutMs` has
  * passed. Settle it with `ack`, `nack`, `fail`, `release` or `postpone`; only the first of these calls counts.
+ *
+ * In a worker, all of them but `ack` resolve at once. The worker sends that decision when the handler has ended, behind
+ * its saves. In a loop, each resolves when the broker has stored it.
  */
 export class GroupMessage<T = unknown> extends Message<T> {
   static {
@@ -66,7 +74,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
     recogniseCopies(GroupMessage, 'GroupMessage')
   }
 
-  readonly #attempt: Attempt
+  readonly #attempt: AttemptCalls
   #jobId: string | undefined
 
   /** @ignore */
@@ -74,11 +82,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
     records: ConstructorParameters<typeof Message>[0],
     index: number,
     owner: ConstructorParameters<typeof Message>[2],
-    groupOwner: GroupMessageOwner<HeldState>,
-    held: HeldState,
+    attemptOf: (message: AttemptedMessage) => AttemptCalls,
   ) {
     super(records, index, owner)
-    this.#attempt = new Attempt(this, groupOwner, held)
+    this.#attempt = attemptOf(this)
   }
 
   /**
@@ -86,7 +93,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * if that consumer's process then died.
    */
   get attempt(): number {
-    return this.#attempt.held.dispatch.attempt
+    return this.#attempt.number
   }
 
   /**
@@ -144,11 +151,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError MESSAGE_REASSIGNED  `ackTimeoutMs` has passed, or the connection was lost for too long. Another
    *   consumer has the message, or may get it
    * @throws GomqError JOB_CANCELLED       the job was cancelled first. The message is settled, and does not come again
-   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT  the result cannot be stored. The job is dead
    */
   override ack<_None extends never = never>(options?: AckOptions): Promise<void>
   override ack(options?: AckOptions): Promise<void> {
-    return this.#attempt.unlessRefused(() => this.#attempt.ack(this.#attempt.packResult(resultIn(options))))
+    const attempt = this.#attempt
+    return unlessRefused(attempt, () => attempt.ack(packedResultOf(this, resultIn(options), attempt.resultBytesMax)))
   }
 
   /**
@@ -187,7 +194,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *     for await (const { state, result } of message.results<Page>()) if (state === 'done') pages.push(result)
    */
   results<Result = unknown>(): AsyncGenerator<JobEnd<Result>, void, undefined> {
-    return endsOf((from) => this.#attempt.childrenFrom(from))
+    return endsOf(
+      (from) => this.#attempt.childrenFrom(from),
+      (error) => markRefused(this, error),
+    )
   }
 
   /**
@@ -198,7 +208,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError INVALID_ARGUMENT    `delayMs` is not a number from 0 up to 366 days
    */
   nack(options: NackOptions = {}): Promise<void> {
-    return this.#attempt.unlessRefused(() => {
+    return unlessRefused(this.#attempt, () => {
       const { delayMs, reason } = checkOptions(options, NACK_RULES)
       return this.#attempt.fail('retry', delayMs === undefined || delayMs === null ? null : wholeDelay(delayMs), reason)
     })
@@ -219,14 +229,15 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
    */
   release(): Promise<void> {
-    return this.#attempt.settle(OUTCOMES.released)
+    return this.#attempt.giveBack(OUTCOMES.released)
   }
 
   /** @ignore  As a callback it gets an argument that is no options. There the compiler takes `any` for `None`. */
   postpone<None extends never = never>(ms: number, ignored?: None): Promise<void>
   /**
-   * Postpones the message: after `ms` milliseconds the group delivers it again, to any consumer. The attempt does not
-   * count. Fractions are rounded up. You need not await it; see {@link nack}.
+   * Postpones the message: `ms` milliseconds after this call the group delivers it again, to any consumer. The attempt
+   * does not count. Fractions are rounded up. A pause begins at once, and not at the handler's end. For one of two
+   * seconds or more, the call resolves when it holds for all workers. You need not await it; see {@link nack}.
    *
    *     if (answer.status === 429) return message.postpone(60_000, { wholeTenant: true })
    *
@@ -235,42 +246,47 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   postpone<_None extends never = never>(ms: number, options?: PostponeOptions): Promise<void>
   postpone(ms: number, options: PostponeOptions = {}): Promise<void> {
-    return this.#attempt.unlessRefused(() => {
+    return unlessRefused(this.#attempt, () => {
       const delayMs = wholeDelay(ms)
       const { wholeTenant, wholeGroup } = checkOptions(options, POSTPONE_RULES)
       const { tenantsBy } = this.#attempt.traits
-      if (!wholeTenant && !wholeGroup) return this.#attempt.settle({ kind: 'postponed', delayMs })
+      if (!wholeTenant && !wholeGroup) return this.#attempt.giveBack({ kind: 'postponed', delayMs })
       const noun = nounsOf(this.topic).group
       if (!wholeGroup && tenantsBy === undefined)
         throw new GomqError(
           'INVALID_ARGUMENT',
           `wholeTenant needs a ${noun} with tenants; give the ${noun} that option, or use wholeGroup`,
         )
-      return this.#attempt.settle({ kind: 'paused', delayMs, whole: wholeGroup ? 'group' : 'tenant' })
+      return this.#attempt.giveBack({ kind: 'paused', delayMs, whole: wholeGroup ? 'group' : 'tenant' })
     })
   }
 
   /**
    * Asks for more time: the message stays with this consumer for at least `ms` milliseconds from now, or by default for
    * the group's `ackTimeoutMs`. A worker does this automatically. You need not await the result. Does nothing after
-   * the program has settled the message.
+   * the outcome is sent.
    *
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
    * @throws GomqError INVALID_ARGUMENT    `ms` is not above 0
    */
   extend(ms?: number): Promise<void> {
-    return this.#attempt.extend(ms)
+    return silent(this.#attempt.extend(ms))
   }
 
   /** A getter, because a field would show when the message is printed. @internal */
-  get [internal.attempt](): Attempt {
+  get [internal.calls](): AttemptCalls {
     return this.#attempt
+  }
+
+  /** For workers, loops and transactions, which have no message of a thread. @internal */
+  get [internal.attempt](): Attempt {
+    return this.#attempt as Attempt
   }
 
   /** The same message for another call of the handler, with a new signal. @internal */
   [internal.renewed](): GroupMessage<T> {
     const type = this.constructor as typeof GroupMessage
-    return this.#attempt.renew((owner, held) => new type<T>(...this[internal.origin], owner, held))
+    return this[internal.attempt].renew((attemptOf) => new type<T>(...this[internal.origin], attemptOf))
   }
 
   // Other packages and other releases of the client use the members below, so these must keep their keys.
@@ -292,12 +308,12 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /** @internal Whether a closing worker releases the message, so that its handler's error is not a failure. */
   get [internal.isHandedOver](): boolean {
-    return this.#attempt.endsInHandOver
+    return this[internal.attempt].endsInHandOver
   }
 
   /** For the hooks of `@gomq/client/otel`. @internal */
   get [internal.failure](): unknown {
-    return this.#attempt.failure
+    return this[internal.attempt].failure
   }
 
   /** For transactions. @internal */
@@ -307,12 +323,12 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /** For transactions. @internal */
   [internal.handleCommit](commit: WatchedCall<unknown>): void {
-    this.#attempt.handleCommit(commit)
+    this.#attempt.watch(commit)
   }
 
   /** For loops. @internal */
-  override [internal.acknowledge](result?: unknown): void {
-    this.#attempt.acknowledge(result)
+  override [internal.acknowledge](): void {
+    this[internal.attempt].acknowledge()
   }
 }
 

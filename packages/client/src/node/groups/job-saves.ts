@@ -10,7 +10,7 @@ const RETRY_MS = 250
 const DENIALS_MAX = 20
 
 /** What {@link JobSaves} needs to know of the attempt. */
-interface Attempt {
+export interface SavingAttempt {
   /** Why the handler can no longer save; undefined: it can. */
   refusal(): GomqError | undefined
   /** Why the job was taken from the worker, or cancelled. */
@@ -20,7 +20,7 @@ interface Attempt {
 
 /** The saves and reads of one call of a handler. Each outlasts the broker's trouble while the handler has its job. */
 export class JobSaves {
-  readonly #attempt: Attempt
+  readonly #attempt: SavingAttempt
   /** The numbers of the saves that are neither stored nor refused. */
   readonly #open = new Set<number>()
   #count = 0
@@ -29,7 +29,7 @@ export class JobSaves {
   #lastEndMs = 0
   #stalledMs = 0
 
-  constructor(attempt: Attempt) {
+  constructor(attempt: SavingAttempt) {
     this.#attempt = attempt
   }
 

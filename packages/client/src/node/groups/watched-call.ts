@@ -1,3 +1,5 @@
+import { nextTurn } from '../timer.js'
+
 /**
  * The promise of a call that is meant to settle a message, and that can fail without settling it. It knows whether the
  * program has awaited it. If not, a handler that returns has not seen the failure, and its message is not done.
@@ -35,5 +37,20 @@ export class WatchedCall<T> extends Promise<T> {
   ): Promise<A | B> {
     this.#isAwaited ||= typeof onResolved === 'function' && typeof onRejected === 'function'
     return super.then(onResolved, onRejected)
+  }
+}
+
+/** Makes a call that is meant to settle a message, and whose arguments may be refused. */
+export function unlessRefused(
+  attempt: { watch(call: WatchedCall<unknown>): void },
+  call: () => Promise<void>,
+): Promise<void> {
+  try {
+    return call()
+  } catch (error) {
+    // The refusal comes in a later turn, so a handler that returns without waiting for it cannot have seen it.
+    const refusal = WatchedCall.of<void>(nextTurn().then(() => Promise.reject(error)))
+    attempt.watch(refusal)
+    return refusal
   }
 }

@@ -56,7 +56,7 @@ export async function* outputItems<Chunk>(
     for (let cursor = `${offsetOfCursor(after)}`; ;) {
       const found = await reader.read(cursor)
       if (!('chunks' in found)) {
-        if (isJobEnd(found.state)) return void resultOf(found, group)
+        if (isJobEnd(found.state)) return found.state === 'done' ? undefined : void resultOf(found, group)
         continue
       }
       for (const item of outputItemsOf(found, unpacked)) {

@@ -1,14 +1,15 @@
 import {
-  ERROR_TABLE,
-  type ErrorCode,
   GomqError,
   JOB_PROGRESS_BYTES_MAX,
   jobErrorText,
   type ListedJob,
+  missingResultError,
+  type PackedResult,
+  packResult,
   packValue,
+  queueOf,
   unpackValue,
 } from '@gomq/protocol'
-import type { PackedResult } from '../../session/groups/settlements.js'
 import { warnOnce } from '../options/option-rules.js'
 
 /** How one of the jobs in `after` has ended. `message.results()` yields it. */
@@ -17,7 +18,10 @@ export interface JobEnd<Result = unknown> {
   readonly id: string
   /** Its end. A dead job that was redriven since then still counts as `dead` until it ends again. */
   readonly state: 'done' | 'dead' | 'cancelled'
-  /** What its handler returned; undefined unless the job is done and has a result. */
+  /**
+   * What its handler returned; undefined unless the job is done. If that could not be stored, `error` says why, and
+   * reading this field throws. A handler that does not catch that error makes its job dead at once.
+   */
   readonly result: Result | undefined
   /** The last error, why the job was cancelled, or why a job that is done has no result; null if there is none. */
   readonly error: string | null
@@ -25,25 +29,22 @@ export interface JobEnd<Result = unknown> {
   readonly code: string | null
 }
 
-/** Encodes what a handler returns or writes. Never throws: see {@link refusalOf}. */
-export function packResult(result: unknown, bytesMax: number, name = 'result'): PackedResult {
-  try {
-    return {
-      value: packValue(result, { bytesMax, name, mendsText: true }),
-      code: null,
-      error: null,
-    }
-  } catch (error) {
-    const { code, message } = GomqError.from(error)
-    return { value: null, code, error: message }
-  }
+/** Encodes the result of a job; undefined if there is none, or the message is no job. Never throws. */
+export function packedResultOf(
+  message: { readonly jobId: string | undefined },
+  result: unknown,
+  bytesMax: number,
+): PackedResult | undefined {
+  return result === undefined || message.jobId === undefined ? undefined : packResult(result, bytesMax)
 }
 
-/** Why a result cannot be stored, which is the death of its job; undefined: it can, or there is none. */
-export function refusalOf(result: PackedResult | undefined): GomqError | undefined {
-  if (result?.value !== null) return undefined
-  const advice = 'the job is not retried. If no caller needs a result, let the handler return nothing'
-  return new GomqError(result.code as ErrorCode, `${result.error}; ${advice}`, { retriable: false })
+/** Warns once for each queue or group whose job is done with a result that cannot be stored. */
+export function warnOfMissingResult(group: string, result: PackedResult | undefined): void {
+  if (result?.value !== null) return
+  warnOnce(
+    `result of ${group}`,
+    `a job of ${JSON.stringify(queueOf(group) ?? group)} is done, but its result cannot be stored, and a reader of it gets an error: ${result.error}. If no caller needs a result, let the handler return nothing`,
+  )
 }
 
 /** Encodes the progress of a job; undefined if it is too large. @throws GomqError INVALID_ARGUMENT */
@@ -77,17 +78,20 @@ export function resultOf({ id, state, result, error, code }: ListedJob, group: s
       'JOB_CANCELLED',
       `job ${id} was cancelled${error === null ? '' : `: ${jobErrorText({ group, state, error })}`}`,
     )
-  if (result !== null || code === null) return unpacked(result)
-  return throwNoResult({ id, code, error })
+  const missing = missingResultError({ id, state, code, error })
+  if (missing !== undefined) throw missing
+  return unpacked(result)
 }
 
 /**
  * Yields the ends of a job's children, page by page.
  *
  * @param pageFrom  the children from an index on; none after the last
+ * @param onMissing  gets the error when the program reads a result that was not stored
  */
 export async function* endsOf<Result>(
   pageFrom: (index: number) => Promise<readonly (ListedJob | null)[]>,
+  onMissing: (error: GomqError) => void,
 ): AsyncGenerator<JobEnd<Result>, void, undefined> {
   for (let index = 0; ;) {
     const page = await pageFrom(index)
@@ -99,27 +103,12 @@ export async function* endsOf<Result>(
       const { id, state, result, error, code } = child
       const end = state === 'done' || state === 'cancelled' ? state : 'dead'
       const ended = { id, state: end, result: unpacked(result) as Result | undefined, error, code } as const
-      if (state === 'done' && code !== null) yield* withoutResult(ended)
-      else yield ended
+      const missing = missingResultError(child)
+      const refuseRead = () => {
+        onMissing(missing!)
+        throw missing
+      }
+      yield missing === undefined ? ended : Object.defineProperty(ended, 'result', { get: refuseRead })
     }
   }
-}
-
-/**
- * Yields a child that is done, but whose result an earlier release has dropped. A parent that reads `result`, and
- * neither `error` nor `code`, would take the lost result for none. So it gets an error.
- */
-function* withoutResult<Result>(child: JobEnd<Result>): Generator<JobEnd<Result>, void, undefined> {
-  const read = new Set<string>()
-  const note = (name: keyof JobEnd) => ({ enumerable: true, get: () => read.add(name) && child[name] })
-  try {
-    yield Object.defineProperties({ ...child }, { result: note('result'), error: note('error'), code: note('code') })
-  } finally {
-    if (read.size === 1 && read.has('result')) throwNoResult(child)
-  }
-}
-
-function throwNoResult({ id, code, error }: Pick<JobEnd, 'id' | 'code' | 'error'>): never {
-  const known = Object.hasOwn(ERROR_TABLE, code!) ? (code as ErrorCode) : 'INVALID_ARGUMENT'
-  throw new GomqError(known, `job ${id} is done, but has no result: ${error}`, { retriable: false })
 }

@@ -8,14 +8,16 @@ import {
   lastAttemptOf,
   logLineOf,
   MESSAGE_BYTES_LIMIT,
+  packResult,
   queueOf,
   updatedRecord,
 } from '@gomq/protocol'
 import { encodeValue } from '../../session/value-codec.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
+import { unlessRefused } from '../groups/watched-call.js'
 import { packCheckpoint } from '../jobs/checkpoint.js'
-import { packResult, unpacked } from '../jobs/job-results.js'
+import { unpacked } from '../jobs/job-results.js'
 import { printAs } from '../jobs/printing.js'
 import { type SuspendOptions, type SuspendWithChildren, splitChildren, suspensionOf } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
@@ -76,7 +78,7 @@ export class QueueJob<
 
   /** What this or an earlier attempt has last stored with {@link saveCheckpoint}; undefined before that. */
   get checkpoint(): State | undefined {
-    return (this.#state ??= unpacked(this[internal.attempt].checkpoint ?? null)) as State | undefined
+    return (this.#state ??= unpacked(this[internal.calls].checkpoint ?? null)) as State | undefined
   }
 
   /** An assigned value is not stored, and lasts until the next save. */
@@ -86,7 +88,7 @@ export class QueueJob<
 
   /** How often the job was postponed, in all its attempts. `retry()` does not reset it. */
   get postponements(): number {
-    return this[internal.attempt].traits.postponements ?? 0
+    return this[internal.calls].traits.postponements ?? 0
   }
 
   /** The name of the job's queue. */
@@ -109,7 +111,7 @@ export class QueueJob<
    * attempts that have counted against `maxInterruptions`.
    */
   get maxAttempts(): number {
-    const { maxAttempts, interruptions = 0 } = this[internal.attempt].traits
+    const { maxAttempts, interruptions = 0 } = this[internal.calls].traits
     return lastAttemptOf({ attempt: this.attempt, interruptions }, jobTraitsOf(this.topic).maxAttempts ?? maxAttempts!)
   }
 
@@ -126,10 +128,10 @@ export class QueueJob<
 
   /**
    * Adds a line to the job's log, formatted as by `console.log`. `queue.job(id).logs()` reads it. A job keeps its
-   * newest 200 lines, cut to 1,000 characters. Does nothing once the job is settled or lost.
+   * newest 200 lines, cut to 1,000 characters. Does nothing once the outcome is sent, or the job is lost.
    */
   log(...parts: unknown[]): void {
-    this[internal.attempt].log(logLineOf(format(...parts)))
+    this[internal.calls].log(logLineOf(format(...parts)))
   }
 
   /**
@@ -141,12 +143,12 @@ export class QueueJob<
    *     for await (const token of model(job.value)) await job.write(token)
    *
    * @param chunk  any value that a result can be. Undefined writes nothing
-   * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has an outcome, or this worker has lost the job
+   * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has ended, or this worker has lost the job
    * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED, DISK_FULL  this or an earlier chunk is not
    *   stored
    */
   write(chunk: Chunk): Promise<void> {
-    const attempt = this[internal.attempt]
+    const attempt = this[internal.calls]
     if (chunk === undefined) return Promise.resolve()
     const whole = typeof chunk === 'string' ? wholeCharacters(attempt, chunk) : chunk
     return attempt.write(packResult(whole, attempt.resultBytesMax, 'chunk'))
@@ -165,7 +167,7 @@ export class QueueJob<
    * @param checkpoint  plain data of up to 64 KiB. A part that would not come back as it is, such as a `Set`, is
    *   refused. No schema checks or converts it
    * @throws GomqError ABORTED  the worker is closing. The checkpoint is stored, and another worker goes on from it
-   * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has an outcome, or this worker has lost the job
+   * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has ended, or this worker has lost the job
    * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, NO_SUCH_JOB
    */
   saveCheckpoint<Saved extends State>(checkpoint: Saved & Checkpoint<Saved>): Promise<void> {
@@ -187,8 +189,8 @@ export class QueueJob<
   suspend<Saved extends State>(
     options: SuspendOptions<Saved & Checkpoint<Saved>> | SuspendWithChildren<Saved & Checkpoint<Saved>>,
   ): Promise<void> {
-    const attempt = this[internal.attempt]
-    return attempt.unlessRefused(() => {
+    const attempt = this[internal.calls]
+    return unlessRefused(attempt, () => {
       const [children, others] = splitChildren(options)
       return attempt.suspend(suspensionOf(this, others), children)
     })
@@ -198,7 +200,7 @@ export class QueueJob<
    * Replaces the payload that later attempts get. To resume a long job, use {@link saveCheckpoint} instead.
    *
    * Resolves when it is on disk, and `job.value` then has it too. Call it as often as you like; each value replaces the
-   * one before. It waits during an outage, and works until the handler returns or another attempt has the job. If the
+   * one before. It waits during an outage, and works until the handler ends or acknowledges the job. If the
    * handler does not catch INVALID_ARGUMENT or MESSAGE_TOO_LARGE, the job is dead at once.
    *
    *     await job.update({ value: { ...job.value, nextPage: 8 } })
@@ -222,10 +224,9 @@ export class QueueJob<
     const wanted = this[internal.valueIn](updatedRecord(before, given.value!))
     const send = async (found: UpdatedPayload | undefined) => {
       const update = found === undefined || isDeepStrictEqual(found.payload, wanted) ? given : updateTo(found.payload)
-      const isCheckedElsewhere = this[internal.attempt].group === undefined
+      const isCheckedElsewhere = this[internal.calls].group === undefined
       const checked =
-        (await this[internal.attempt].sendUpdate(isCheckedElsewhere ? save : update)) ??
-        (found && { value: found.value })
+        (await this[internal.calls].saveValue(isCheckedElsewhere ? save : update)) ?? (found && { value: found.value })
       this.#handleSaved(updatedRecord(before, update.value!))
       this.#history?.addSaved(this[internal.record], wanted, objects)
       if (checked !== undefined) this[internal.withValue](checked.value)
@@ -235,6 +236,7 @@ export class QueueJob<
     if (!(answer instanceof Promise) && this.#checking === undefined) return send(answer)
     const saving = Promise.allSettled([this.#checking, answer]).then(async () => send(await answer))
     this.#checking = saving
+    this[internal.calls].expectSave(saving)
     return saving
   }
 
@@ -282,7 +284,7 @@ export class QueueJob<
 
   async #saveCheckpoint(checkpoint: State): Promise<void> {
     if (checkpoint === undefined) refuse('the checkpoint', checkpoint, 'a value, such as the number of the next step')
-    await this[internal.attempt].sendCheckpoint(packCheckpoint(checkpoint)).finally(() => {
+    await this[internal.calls].saveCheckpoint(packCheckpoint(checkpoint)).finally(() => {
       this.#state = undefined
     })
   }

@@ -1,6 +1,6 @@
 import { pathToFileURL } from 'node:url'
 import { Worker, type WorkerOptions } from 'node:worker_threads'
-import { GomqError, type PostponedOutcome } from '@gomq/protocol'
+import { GomqError, type PackedResult } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { THREAD_PROGRAM } from '#thread-program'
 import { reassigned } from '../../session/groups/message-losses.js'
@@ -41,6 +41,13 @@ interface Work {
   readonly tracked: TrackedJob | undefined
   resolve(result: unknown): void
   reject(error: unknown): void
+}
+
+const packedResults = new WeakMap<GroupMessage, PackedResult>()
+
+/** What the handler has returned for a job. It is encoded in the thread, because a copy of it could differ. */
+export function packedInThread(message: GroupMessage): PackedResult | undefined {
+  return packedResults.get(message)
 }
 
 /** The handler's file cannot be loaded. The code is INVALID_ARGUMENT. */
@@ -121,13 +128,8 @@ export class HandlerThread {
     let stopTimer: (() => void) | undefined
     const saves = () => [message[internal.attempt].saves]
     const abort = () => {
-      this.#send({
-        kind: 'abort',
-        id,
-        isLost: message[internal.attempt].lostBy !== undefined,
-        reason: plainError(signal.reason),
-      })
-      if (!message[internal.attempt].isAwaited) stopTimer = afterOwnTime(STOPPING_MS, saves, () => void this.end())
+      this.#send({ kind: 'abort', id, reason: plainError(signal.reason) })
+      if (!message[internal.attempt].stop.isAwaited) stopTimer = afterOwnTime(STOPPING_MS, saves, () => void this.end())
     }
     signal.addEventListener('abort', abort)
     try {
@@ -179,7 +181,7 @@ export class HandlerThread {
       if (message.isRefusedSave) markRefused(work.message, error)
       work.reject(error)
     } else {
-      work.message[internal.attempt].handleReturned(message.packed)
+      if (message.packed !== undefined) packedResults.set(work.message, message.packed)
       work.resolve(message.result)
     }
   }
@@ -229,23 +231,14 @@ function startThread(options: WorkerOptions): Worker {
 
 /** Calls a method of the message for the thread. */
 function callMethod(message: GroupMessage, method: MessageMethod, argument: unknown): Promise<unknown> {
-  if (method === 'nack' || method === 'fail') {
-    const { delayMs, error } = argument as { delayMs: number; error: PlainError | undefined }
-    const reason = (error && errorFrom(error)) as Error
-    return method === 'nack' ? message.nack({ delayMs, reason }) : message.fail(reason)
+  const attempt = message[internal.attempt]
+  if (method === 'fail') {
+    const { kind, delayMs, error } = argument as { kind: 'retry' | 'dead'; delayMs: number | null; error?: PlainError }
+    return attempt.fail(kind, delayMs, error && errorFrom(error))
   }
-  if (method === 'postpone') {
-    const outcome = argument as PostponedOutcome
-    const whole = outcome.kind === 'paused' && outcome.whole
-    return message.postpone(outcome.delayMs, { wholeTenant: whole === 'tenant', wholeGroup: whole === 'group' })
-  }
-  if (method === 'release') return message.release()
-  if (method === 'ackWith') return message[internal.attempt].ack(argument as never)
-  if (method === 'childrenFrom') return message[internal.attempt].childrenFrom(argument as number)
-  if (method === 'sendCheckpoint') return message[internal.attempt].sendCheckpoint(argument as Uint8Array)
-  if (method === 'suspend') return message[internal.attempt].suspend(...(argument as [never, never]))
-  if (method === 'write') return message[internal.attempt].write(argument as never)
+  if (method === 'suspend') return attempt.suspend(...(argument as [never, never]))
   if (method === 'saveWith') return (message as QueueJob)[internal.saveWith](argument as never, true)
+  if (method !== 'reply') return attempt[method](argument as never)
   const { value, options } = argument as { value: unknown; options: ReplyOptions }
   return message.reply(value, options)
 }

@@ -1,17 +1,16 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import { DeliveredRecords, GomqError, isRelease, OUTCOMES, packValue, unpackValue } from '@gomq/protocol'
+import { DeliveredRecords } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import type { PackedResult } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
-import type { GroupMessageOwner, HeldState } from '../groups/group-message-owner.js'
 import { diesOfRefusal } from '../groups/refused-saves.js'
+import { packedResultOf } from '../jobs/job-results.js'
 import { handlerThread } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
 import { messageClassOf, QueueJob } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
-import { silent } from '../subscribing/silent.js'
 import { TypedGroupMessage } from '../typed/typed-message.js'
 import { SharedProgress } from './shared-progress.js'
+import { ThreadAttempt } from './thread-attempt.js'
 import {
   errorFrom,
   type FromThread,
@@ -19,6 +18,8 @@ import {
   plainError,
   type ThreadData,
   type ToThread,
+  type WorkOrder,
+  withOwnBuffer,
 } from './thread-messages.js'
 import { inTrace } from './thread-trace.js'
 
@@ -27,11 +28,10 @@ import { inTrace } from './thread-trace.js'
 /** The message that the handler is working on. */
 interface Work {
   readonly id: number
-  readonly held: HeldState
+  readonly attempt: ThreadAttempt
   readonly message: GroupMessage
 }
 
-type Order = Extract<ToThread, { kind: 'work' }>
 type Handler = (message: GroupMessage | TypedGroupMessage<unknown>) => unknown
 
 const port = parentPort!
@@ -51,24 +51,8 @@ function call<Result = void>(id: number, method: MessageMethod, argument?: unkno
   })
 }
 
-/** A small value is a view of a large buffer, which would be copied to the other thread as a whole. */
-function withOwnBuffer(result: PackedResult | undefined): PackedResult | undefined {
-  return result && { ...result, value: result.value?.slice() ?? null }
-}
-
-/** The value as it will be stored. A copy for another thread would lose its `toJSON`. */
-function plainValue(value: unknown): unknown {
-  return typeof value === 'object' ? unpackValue(packValue(value).slice()) : value
-}
-
-function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Order): Work {
-  const held: HeldState = {
-    dispatch: { attempt },
-    isSettled: false,
-    lostBy: undefined,
-    cancelledBy: undefined,
-    onLost: undefined,
-  }
+function workOn(order: WorkOrder): Work {
+  const { id, parsesJson, batch } = order
   const owner: MessageOwner = {
     qos: 1,
     parsesJson,
@@ -80,42 +64,17 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
     transacted: () => undefined,
     settled: () => Promise.resolve(),
   }
-  const groupOwner: GroupMessageOwner<HeldState> = {
-    acknowledge: (place) => void groupOwner.settle(place, OUTCOMES.done),
-    settle: (place, outcome, result) => {
-      place.isSettled = true
-      const error =
-        message[internal.attempt].failure === undefined ? undefined : plainError(message[internal.attempt].failure)
-      if (outcome.kind === 'done') return silent(call(id, 'ackWith', withOwnBuffer(result)))
-      if (outcome.kind === 'retry') return silent(call(id, 'nack', { delayMs: outcome.delayMs, error }))
-      if (outcome.kind === 'dead') return silent(call(id, 'fail', { error }))
-      return silent(isRelease(outcome) ? call(id, 'release') : call(id, 'postpone', outcome))
-    },
-    // The worker keeps the message while the handler runs.
-    extend: () => undefined,
-    traits: () => traits,
-    resultBytesMax: () => resultBytesMax,
-    progress: (_place, value) => {
+  const main = {
+    call: <Result>(method: MessageMethod, argument?: unknown) => call<Result>(id, method, argument),
+    progress: (value: Uint8Array) => {
       if (current?.id === id && sharedProgress.write(id, value)) send({ kind: 'progress' })
     },
-    log: (_place, line) => send({ kind: 'log', id, line }),
-    charge: (_place, cost) => send({ kind: 'charge', id, cost }),
-    save: (_place, _jobId, update) =>
-      update.checkpoint ? call(id, 'sendCheckpoint', update.checkpoint) : call(id, 'saveWith', update),
-    passChunk: (chunk) => call(id, 'write', withOwnBuffer(chunk)),
-    passSuspension: async (terms, children) => {
-      await call(id, 'suspend', [terms, children.map((child) => ({ ...child, value: plainValue(child.value) }))])
-      held.isSettled = true
-    },
-    children: (_jobId, from) => call(id, 'childrenFrom', from),
-    transacted: () => {
-      const why = 'a message in a thread belongs to the connection of the program: it cannot be in a transaction here'
-      throw new GomqError('INVALID_ARGUMENT', `${why}; call the message's own ack or suspend`)
-    },
+    log: (line: string) => send({ kind: 'log', id, line }),
+    charge: (cost: number) => send({ kind: 'charge', id, cost }),
   }
   const records = DeliveredRecords.ofBatch(batch, crc32)
-  const message: GroupMessage = new (messageClassOf(records.topic))(records, 0, owner, groupOwner, held)
-  return { id, held, message }
+  const message = new (messageClassOf(records.topic))(records, 0, owner, (own) => new ThreadAttempt(own, order, main))
+  return { id, attempt: message[internal.calls] as ThreadAttempt, message }
 }
 
 /** The default export of the file, even if TypeScript compiled it to CommonJS. */
@@ -126,8 +85,8 @@ async function load(): Promise<Handler> {
   return handler as Handler
 }
 
-async function run(handler: Handler, work: Work, { traceHeaders, checked, running }: Order): Promise<void> {
-  const { id, message } = work
+async function run(handler: Handler, work: Work, { traceHeaders, checked, running }: WorkOrder): Promise<void> {
+  const { id, attempt, message } = work
   const given =
     checked === undefined
       ? message
@@ -139,8 +98,8 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked, runnin
   Atomics.store(startedId, 0, id)
   try {
     const result = await inTrace(traceHeaders, () => handler(given))
-    await message[internal.attempt].unheededCall
-    const packed = withOwnBuffer(message[internal.attempt].packResult(result))
+    await attempt.unheededCall
+    const packed = withOwnBuffer(packedResultOf(message, result, attempt.resultBytesMax))
     try {
       send({ kind: 'returned', id, result, packed })
     } catch {
@@ -162,11 +121,7 @@ load().then(
         calls.delete(message.call)
         if (message.error === undefined) waiting.resolve(message.result)
         else waiting.reject(errorFrom(message.error))
-      } else if (current?.id === message.id) {
-        const reason = errorFrom(message.reason)
-        if (message.isLost) current.held.lostBy = reason as GomqError
-        current.message[internal.attempt].abort(reason)
-      }
+      } else if (current?.id === message.id) current.attempt.abort(errorFrom(message.reason))
     })
     send({ kind: 'ready' })
   },

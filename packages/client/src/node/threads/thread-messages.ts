@@ -1,6 +1,5 @@
-import { type ErrorSubcode, knownSubcode } from '@gomq/protocol'
-import type { PackedResult } from '../../session/groups/settlements.js'
-import type { GroupTraits } from '../groups/group-message-owner.js'
+import { type ErrorSubcode, knownSubcode, type PackedResult } from '@gomq/protocol'
+import type { GroupTraits } from '../groups/attempt-calls.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
 import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
 
@@ -22,38 +21,30 @@ export interface WorkExtras {
   readonly checked?: { readonly value: unknown } | undefined
 }
 
+/** The next message, as a batch of one record. */
+export interface WorkOrder extends WorkExtras {
+  readonly kind: 'work'
+  readonly id: number
+  readonly attempt: number
+  readonly traits: GroupTraits
+  readonly parsesJson: boolean | 'always'
+  readonly resultBytesMax: number
+  readonly batch: Uint8Array
+  /** See `followUps.running`. */
+  readonly running: Omit<TrackedJob, 'handlePromoted'> | undefined
+}
+
 /** Messages to the thread. */
 export type ToThread =
-  /** The next message, as a batch of one record. */
-  | (WorkExtras & {
-      readonly kind: 'work'
-      readonly id: number
-      readonly attempt: number
-      readonly traits: GroupTraits
-      readonly parsesJson: boolean | 'always'
-      readonly resultBytesMax: number
-      readonly batch: Uint8Array
-      /** See `followUps.running`. */
-      readonly running: Omit<TrackedJob, 'handlePromoted'> | undefined
-    })
+  | WorkOrder
   /** Asks the handler to stop. */
-  | { readonly kind: 'abort'; readonly id: number; readonly isLost: boolean; readonly reason: PlainError }
+  | { readonly kind: 'abort'; readonly id: number; readonly reason: PlainError }
   /** The answer to a {@link ThreadCall}. */
   | { readonly kind: 'answer'; readonly call: number; readonly result?: unknown; readonly error?: PlainError }
 
 /** Methods of a message that a handler in a thread may call. */
 export type MessageMethod =
-  | 'ackWith'
-  | 'childrenFrom'
-  | 'nack'
-  | 'fail'
-  | 'release'
-  | 'postpone'
-  | 'reply'
-  | 'saveWith'
-  | 'sendCheckpoint'
-  | 'suspend'
-  | 'write'
+  'ack' | 'childrenFrom' | 'fail' | 'giveBack' | 'reply' | 'saveCheckpoint' | 'saveWith' | 'suspend' | 'write'
 
 /** Messages from the thread. */
 export type FromThread =
@@ -83,6 +74,11 @@ export interface ThreadCall {
   readonly call: number
   readonly method: MessageMethod
   readonly argument: unknown
+}
+
+/** A small value is a view of a large buffer, which would be copied to the other thread as a whole. */
+export function withOwnBuffer(result: PackedResult | undefined): PackedResult | undefined {
+  return result && { ...result, value: result.value?.slice() ?? null }
 }
 
 /** An error, or whatever was thrown, in a form that can be sent between threads. */

@@ -206,17 +206,13 @@ export class Transaction {
    * transaction is stored. A job gets its `result` with it. Returns the transaction.
    *
    * @throws GomqError INVALID_ARGUMENT  the broker keeps no acknowledgement for this message
-   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT  the result cannot be stored
    */
   ack<_None extends never = never>(message: Message | TypedMessage<unknown>, options?: AckOptions): this
   ack(message: Message | TypedMessage<unknown>, options?: AckOptions): this {
     this.#checkOpen()
     this.#done.push(this.#owner.transactedOf(message, resultIn(options)))
     const source = message instanceof TypedMessage ? message.source : message
-    if (source instanceof GroupMessage) {
-      source[internal.attempt].isInTransaction = true
-      this.#ofGroups.push(source)
-    }
+    if (source instanceof GroupMessage) this.#ofGroups.push(source)
     return this
   }
 
@@ -239,7 +235,7 @@ export class Transaction {
         'INVALID_ARGUMENT',
         'only the job that the handler of a queue has got can be suspended; in a consumer group, add a job with after',
       )
-    this.#done.push(job[internal.attempt].suspending(suspensionOf(job, options, this.#jobCommit)))
+    this.#done.push(job[internal.calls].suspending(suspensionOf(job, options, this.#jobCommit)))
     this.#ofGroups.push(job)
     return this
   }

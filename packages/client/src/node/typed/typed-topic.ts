@@ -11,6 +11,7 @@ import type { Message } from '../subscribing/message.js'
 import type { Subscription } from '../subscribing/subscription.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { viewerOf, withViewer } from '../transactions/log-view.js'
+import { endsOfBatch } from '../workers/batches/batch-ends.js'
 import type { BatchOptions } from '../workers/batches/worker-batch.js'
 import type { Worker, WorkerOptions, WorkHandler } from '../workers/worker.js'
 import { CheckOrder } from './check-order.js'
@@ -228,7 +229,12 @@ export function checkedHandler(
     }
     const checked = await Promise.all(source.map(check))
     const messages = checked.filter((message) => message !== undefined)
-    return messages.length > 0 ? handler(messages as never) : undefined
+    const ends = messages.length > 0 ? await endsOfBatch(messages, handler as (work: unknown) => unknown) : undefined
+    // The worker needs an item for each of its own messages.
+    let next = 0
+    return (
+      ends && checked.map((each) => (each === undefined ? { status: 'fulfilled', value: undefined } : ends[next++]))
+    )
   }
 }
 

@@ -93,8 +93,7 @@ export class HandlerCalls<T> {
     const abandoned = new Promise<never>((_, reject) => (call = this.watch(work, reject)))
     const stop = startLimit(work, timeoutMs, this.#hasThreads, (error) => this.#abort(call, error))
     try {
-      // The handler may change its array.
-      const result = await Promise.race([this.#handler(Array.isArray(work) ? [...work] : work), abandoned])
+      const result = await Promise.race([this.#handler(work), abandoned])
       const lateness = stop()
       if (lateness !== undefined) throw lateness
       return result
@@ -121,7 +120,7 @@ export class HandlerCalls<T> {
     if (!this.#hasLeft())
       warnOnce(
         `hung handler of ${group}`,
-        `a handler of ${JSON.stringify(queueOf(group ?? '') ?? group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,
+        `a handler of ${JSON.stringify(queueOf(group) ?? group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,
       )
     this.end(call)
     call.abort(error)
@@ -159,7 +158,7 @@ export function startLimit<T>(
 function whyUnwanted(messages: readonly GroupMessage<unknown>[]): GomqError | undefined {
   let error: GomqError | undefined
   for (const message of messages) {
-    const { cancelledBy, lostBy, isSettled } = message[internal.attempt].held
+    const { cancelledBy, lostBy, isSettled } = message[internal.attempt]
     if ((cancelledBy ?? lostBy) === undefined && !isSettled) return undefined
     error ??= cancelledBy ?? lostBy
   }

@@ -1,8 +1,9 @@
 import { performance } from 'node:perf_hooks'
-import { GomqError } from '@gomq/protocol'
+import { GomqError, type PackedResult } from '@gomq/protocol'
 import type { GroupMessage } from '../groups/group-message.js'
 import { diesOfRefusal } from '../groups/refused-saves.js'
 import type { HookedDeliveries } from '../hooks.js'
+import { packedResultOf } from '../jobs/job-results.js'
 import * as internal from '../member-keys.js'
 import { asError } from '../thrown-value.js'
 import type { DrainedEvent } from './drained-event.js'
@@ -25,7 +26,7 @@ interface OutcomeParts<T> {
 }
 
 /**
- * What the end of a handler leads to. An outcome that the handler has reported itself stays. Otherwise the first row
+ * What the end of a handler leads to. The handler's own decision is sent now, and stays. Otherwise the first row
  * that applies decides:
  *
  *                                               outcome          event
@@ -33,9 +34,8 @@ interface OutcomeParts<T> {
  *     the message is lost                       none             lost
  *     it was stopped at a checkpoint            goes back
  *     interrupted, or it threw after an abort   see `abandon`
- *     its result cannot be stored               dead letter      dead
  *     it returned, and its output is stored     done             completed
- *     a save or a write was refused for good    dead letter      dead
+ *     a save, write or read failed for good     dead letter      dead
  *     it needs capacity                         postponed        failed
  *     any other error                           retry            failed; dead after the last attempt
  */
@@ -47,15 +47,16 @@ export class HandlerOutcomes<T> {
     this.#parts = parts
   }
 
-  /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
-  handleSuccess(message: GroupMessage<T>, result: unknown): void {
+  /** Called when the handler has returned. @param encoded  the result, if a thread has encoded it */
+  handleSuccess(message: GroupMessage<T>, result: unknown, encoded?: PackedResult): void {
     const { closing, listeners } = this.#parts
     const attempt = message[internal.attempt]
+    attempt.reportDecision()
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
-    if (attempt.isStoppedAtCheckpoint) return attempt.settleForProgram('handedOver', STOPPED_AT_CHECKPOINT)
+    if (attempt.stop.isAtCheckpoint) return attempt.settleForProgram('handedOver', STOPPED_AT_CHECKPOINT)
     // A handler may return early because of its signal.
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
-    if (attempt.isTakenOver || attempt.suspension === 'stored') return
+    if (attempt.isTakenOver || attempt.isSuspended) return
     if (attempt.lacksCommit) return this.handleFailure(message, new GomqError('INVALID_ARGUMENT', NOT_COMMITTED))
     if (attempt.writeFailure !== undefined && !message.isSettled)
       return this.handleFailure(message, attempt.writeFailure)
@@ -68,19 +69,20 @@ export class HandlerOutcomes<T> {
       else this.#emitFailure(message)
       return
     }
-    if (hasListener) void message.ack({ result })
-    else attempt.acknowledge(result)
-    if (attempt.outcome === 'dead') this.#emitFailure(message, { error: attempt.failure })
-    else if (hasListener) this.#whenStored(message, () => listeners.emit('completed', { message, result }))
+    const packed = encoded ?? packedResultOf(message, result, attempt.resultBytesMax)
+    if (!hasListener) return attempt.acknowledge(packed)
+    void attempt.ack(packed)
+    this.#whenStored(message, () => listeners.emit('completed', { message, result }))
   }
 
   /** Called when the handler has thrown, or has passed its time limit. */
   handleFailure(message: GroupMessage<T>, error: unknown): void {
     const { closing } = this.#parts
     const attempt = message[internal.attempt]
+    attempt.reportDecision()
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (attempt.lostBy !== undefined) return
-    if (attempt.isStoppedAtCheckpoint) return attempt.settleForProgram('handedOver', STOPPED_AT_CHECKPOINT)
+    if (attempt.stop.isAtCheckpoint) return attempt.settleForProgram('handedOver', STOPPED_AT_CHECKPOINT)
     if (closing.interruption !== undefined) return this.abandonInterrupted(message)
     // If the handler was told to stop, the message has not failed.
     if (closing.isAborted) return message.isSettled ? undefined : this.abandon(message, error, error)

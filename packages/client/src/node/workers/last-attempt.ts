@@ -1,5 +1,4 @@
 import { bearsNoInterruption, diesOfFailure, diesOfInterruption } from '@gomq/protocol'
-import type { HeldMessage } from '../../session/groups/membership.js'
 import { limitsOf } from '../../session/groups/start-reports.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'
@@ -26,6 +25,6 @@ export function runsOnce(message: GroupMessage<unknown>): boolean {
 }
 
 function countsOf({ [internal.attempt]: attempt }: GroupMessage<unknown>) {
-  const { dispatch } = attempt.held as HeldMessage
+  const { dispatch } = attempt.held
   return [dispatch, limitsOf(dispatch, dispatch.membership.settings!)] as const
 }

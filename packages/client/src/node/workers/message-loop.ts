@@ -2,7 +2,7 @@ import type { GomqError } from '@gomq/protocol'
 import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'
 import { warnOnce } from '../options/option-rules.js'
-import { UnusableHandler } from '../threads/handler-thread.js'
+import { packedInThread, UnusableHandler } from '../threads/handler-thread.js'
 import { asError } from '../thrown-value.js'
 import { atMost } from '../timer.js'
 import type { Call } from './handler-calls.js'
@@ -70,13 +70,15 @@ export class MessageLoop<T> {
             ? runner.run(message)
             : hooks.handle([message], async () => runner.run(message)))
           if (attempt.unheededCall !== undefined) await attempt.unheededCall
-          if (attempt.writing !== undefined) await attempt.writing
+          const writes = attempt.pendingWrites(false)
+          if (writes !== undefined) await writes
           // The handler hung, and another loop has taken over.
           if (running.slots[loop] !== message) return
           // The next message need not wait for the broker's answer.
-          outcomes.handleSuccess(message, result)
+          outcomes.handleSuccess(message, result, threads && packedInThread(message))
         } catch (error) {
-          if (attempt.writing !== undefined) await attempt.writing
+          const writes = attempt.pendingWrites(true)
+          if (writes !== undefined) await writes
           if (running.slots[loop] !== message) return
           if (threads !== undefined && error instanceof UnusableHandler) threadError = error
           else outcomes.handleFailure(message, error)

@@ -92,12 +92,12 @@ export class WorkerClosing<T> {
   abort(reason: unknown): void {
     this.#markAborted()
     this.begin()
-    for (const message of this.#running.slots) message?.[internal.attempt].askToStop(reason)
+    for (const message of this.#running.slots) message?.[internal.attempt].stop.ask(reason)
     const ackTimeoutMs = this.#running.busyLoops > 0 ? this.#port.ackTimeoutMs() : 0
     let stopTimer: () => void
     const abandonUnlessExtended = () => {
       const moreMs = this.#running.slots.reduce(
-        (most, each) => Math.max(most, each?.[internal.attempt].extendedMs(ackTimeoutMs) ?? 0),
+        (most, each) => Math.max(most, each?.[internal.attempt].stop.extendedMs(ackTimeoutMs) ?? 0),
         0,
       )
       if (moreMs > 0) stopTimer = after(Math.min(moreMs, ackTimeoutMs), abandonUnlessExtended)
@@ -116,11 +116,11 @@ export class WorkerClosing<T> {
     if (!this.#hasStarted || job.isSettled || runsOnce(job)) return
     const attempt = job[internal.attempt]
     // An attempt that has passed its time limit must fail.
-    if (attempt.isTakenOver && this.#interruption === undefined && !attempt.isStoppedAtCheckpoint) return
+    if (attempt.isTakenOver && this.#interruption === undefined && !attempt.stop.isAtCheckpoint) return
     const error = new GomqError('ABORTED', STOPPED_AT_CHECKPOINT)
-    attempt.isStoppedAtCheckpoint = true
-    attempt.isHandedOver = true
-    attempt.askToStop(error)
+    attempt.stop.isAtCheckpoint = true
+    attempt.stop.handsOver = true
+    attempt.stop.ask(error)
     attempt.abort(error, true)
     throw error
   }
@@ -130,14 +130,14 @@ export class WorkerClosing<T> {
     const others = jobs.filter((job) => !job.isSettled && !job.signal.aborted)
     // `Promise.all` ends the handler while their steps still run.
     await atMost(ABORTING_MS + stepMs, Promise.all(others.map(({ signal }) => once(signal, 'abort'))))
-    for (const job of others) if (!job.isSettled) job[internal.attempt].isStoppedAtCheckpoint = true
+    for (const job of others) if (!job.isSettled) job[internal.attempt].stop.isAtCheckpoint = true
   }
 
   #markAborted(): void {
     this.#isAborted = true
     for (const message of this.#running.slots)
       if (message !== undefined && !message.isSettled && !runsOnce(message))
-        message[internal.attempt].isHandedOver = true
+        message[internal.attempt].stop.handsOver = true
   }
 
   /** Aborts the handlers. Each keeps its message until it ends, so that it can save where it has stopped. */

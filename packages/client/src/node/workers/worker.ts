@@ -31,6 +31,7 @@ import {
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { HandlerThreads } from '../threads/handler-threads.js'
 import { atMost } from '../timer.js'
+import { endsOfBatch } from './batches/batch-ends.js'
 import { BatchLoop } from './batches/batch-loop.js'
 import { type BatchOptions, checkGathered, prefetchFor } from './batches/worker-batch.js'
 import { DrainedEvent } from './drained-event.js'
@@ -84,7 +85,10 @@ interface EventRules<T> {
  */
 export type WorkHandler<T = unknown> = (message: GroupMessage<T>) => unknown
 
-/** The handler of a worker with the option `batch`. */
+/**
+ * The handler of a worker with the option `batch`. It may return an array with one item for each message, in their
+ * order: the job's result, a promise of it, or an item of `Promise.allSettled`. A rejection fails only its message.
+ */
 export type BatchHandler<T = unknown> = (messages: GroupMessage<T>[]) => unknown
 
 /** Milliseconds allowed for notifying the broker about messages whose handlers did not end in time. */
@@ -115,8 +119,10 @@ export class Worker<T = unknown> {
     takesDeaths: true,
     checksFirst: false,
     emitActive: (message) => {
-      if (this.#listeners.has('active') && message[internal.attempt].announce())
-        this.#listeners.emit('active', { message })
+      const { held } = message[internal.attempt]
+      if (!this.#listeners.has('active') || this.#announced.has(held)) return
+      this.#announced.add(held)
+      this.#listeners.emit('active', { message })
     },
   }
   readonly #group: string
@@ -127,6 +133,8 @@ export class Worker<T = unknown> {
   /** The threads that run the handler, if it is in a file. */
   readonly #threads: HandlerThreads | undefined
   readonly #listeners = new WorkerListeners<T>()
+  /** The attempts for which `active` was emitted. A failed batch may call the handler again in the same attempt. */
+  readonly #announced = new WeakSet<object>()
   readonly #running = new RunningMessages<T>()
   /** Lets the event loop run between CPU-bound handlers, so that the client can still send to the broker. */
   readonly #eventLoopTurns = new EventLoopTurns()
@@ -369,7 +377,8 @@ function openHandler<T>(
     return { handle, threads }
   }
   if (!callback.accepts(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
-  return { handle: handler as (work: Work<T>) => unknown }
+  const handle = handler as (work: Work<T>) => unknown
+  return { handle: hasBatches ? (work) => endsOfBatch(work as GroupMessage<T>[], handle) : handle }
 }
 
 /** Leaves the jobs that die without a worker to the `dead` listeners of other workers. Call it before `on('dead')`. */

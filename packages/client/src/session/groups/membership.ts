@@ -35,6 +35,7 @@ import {
   type Offset,
   type OffsetRanges,
   OUTCOMES,
+  type PackedResult,
   PacketType,
   type ReportedOutcome,
 } from '@gomq/protocol'
@@ -49,7 +50,7 @@ import { MessageStarts, type StartAnswer } from './message-starts.js'
 import { Prefetch } from './prefetch.js'
 import { ProgressReports } from './progress-reports.js'
 import type { PromptReports } from './prompt-reports.js'
-import { type NumberedDispatch, type PackedResult, type Settlement, Settlements } from './settlements.js'
+import { type NumberedDispatch, type Settlement, Settlements } from './settlements.js'
 import { limitsOf, type StartReport, StartReports } from './start-reports.js'
 
 /** A message that the program is working on. */
@@ -65,6 +66,9 @@ export interface HeldMessage extends Losable, Charged {
   /** The sequence behind the last write of output that the broker has confirmed. */
   written?: number
 }
+
+/** The outcome of a message that pauses its tenant or group. */
+export type PausedOutcome = Extract<ReportedOutcome, { readonly kind: 'paused' }>
 
 /** Messages that were dispatched together. */
 export interface Dispatch extends NumberedDispatch {
@@ -538,12 +542,21 @@ export class Membership {
       settlement.written.push(message.offset, message.written)
     if (isFailure(outcome))
       settlement.onFinished(() => (message.isDying = rangesOf(settlement.dying).has(message.offset)))
-    // The pause is for the messages in the inbox, too.
-    if (outcome.kind === 'paused')
-      this.#releaseUnstarted(
-        ({ tenant }) => outcome.whole === 'group' || (tenant !== undefined && tenant === message.tenant),
-      )
+    if (outcome.kind === 'paused' && !outcome.hasBegun) this.#releasePaused(message, outcome)
     return settlement
+  }
+
+  /** Begins a pause while the program keeps its message. The outcome follows with {@link settle}. */
+  pause(message: HeldMessage, outcome: PausedOutcome): Settlement {
+    const settlement = this.#settlements.addPause(message, outcome)
+    this.#releasePaused(message, outcome)
+    // The messages that are on their way were dispatched before the pause.
+    this.#prefetch.release(undefined, true)
+    return settlement
+  }
+
+  #releasePaused({ tenant: paused }: HeldMessage, { whole }: PausedOutcome): void {
+    this.#releaseUnstarted(({ tenant }) => whole === 'group' || (tenant !== undefined && tenant === paused))
   }
 
   /** Wraps the message so that a transaction can acknowledge it. */

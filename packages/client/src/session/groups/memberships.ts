@@ -17,7 +17,6 @@ import {
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
-import { HoldRequests } from './hold-requests.js'
 import { type HeldMessage, Membership } from './membership.js'
 import type { MembershipListener, MembershipRequest } from './membership-request.js'
 import { reassigned } from './message-losses.js'
@@ -74,7 +73,6 @@ type Asked =
 
 /** The groups of a session. Joins them on each connection, and reports the outcomes of their messages. */
 export class Memberships {
-  readonly holds: HoldRequests
   readonly #port: MembershipsPort
   readonly #entries = new Map<number, Entry>()
   readonly #asked = new Map<number, Asked>()
@@ -84,7 +82,6 @@ export class Memberships {
 
   constructor(port: MembershipsPort) {
     this.#port = port
-    this.holds = new HoldRequests(port)
   }
 
   /** Whether nothing waits for an answer or must be sent, except credit. */
@@ -167,7 +164,6 @@ export class Memberships {
 
   /** Sends progress, outcomes, starts and credit. */
   flush(): void {
-    this.holds.flush()
     if (this.#dirty.size === 0) return
     const dirty = [...this.#dirty]
     this.#dirty.clear()
@@ -190,7 +186,6 @@ export class Memberships {
 
   /** Joins all groups again after the client has connected. */
   handleConnected(): void {
-    this.holds.handleConnected()
     for (const entry of [...this.#entries.values()]) this.#sendJoin(entry)
   }
 
@@ -404,7 +399,6 @@ export class Memberships {
     if (entry.isOpen) this.#sendProgress(entry.membership)
     const { membership } = entry
     if (!entry.isOpen) return
-    this.holds.flush()
     for (const settlement of membership.takeSettlements()) {
       const requestId = this.#port.nextRequestId()
       this.#asked.set(requestId, { what: 'settle', entry, settlement, sentMs: membership.knownMs })

@@ -8,6 +8,7 @@ import {
   type Nouns,
   type Offset,
   type OffsetRanges,
+  type PackedResult,
   PacketType,
   type ReportedOutcome,
   SETTLE_RESULTS_MAX,
@@ -15,9 +16,6 @@ import {
 } from '@gomq/protocol'
 import { SETTLE_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Charged } from './charge-reports.js'
-
-/** The encoded result of a job, or why it could not be encoded. */
-export type PackedResult = Omit<JobResult, 'offset'>
 
 /** The most bytes that a result takes in a packet. */
 export function resultBytes({ value, error }: PackedResult): number {
@@ -46,6 +44,8 @@ export class Settlement {
   readonly outcome: ReportedOutcome
   /** Three numbers for each range: dispatch, first offset, end offset (exclusive). */
   readonly messages: number[] = []
+  /** In place of {@link messages}: one that begins a pause, and stays with this member. */
+  readonly pausing: number[] = []
   /** For each range, how often its messages were dispatched. */
   readonly attempts: number[] = []
   /** Whether the broker may count some of the messages as started, although the program never got them. */
@@ -68,9 +68,9 @@ export class Settlement {
     this.outcome = outcome
   }
 
-  /** Whether the packet has no space for another range. */
+  /** Whether the packet takes no further range. */
   get isFull(): boolean {
-    return this.messages.length >= 3 * ACK_RANGES_MAX
+    return this.messages.length >= 3 * ACK_RANGES_MAX || this.pausing.length > 0
   }
 
   /**
@@ -157,6 +157,14 @@ export class Settlements {
     return last
   }
 
+  /** Adds the pause that a message asks for, without its outcome. */
+  addPause({ dispatch, offset }: Charged, outcome: ReportedOutcome): Settlement {
+    const settlement = new Settlement(outcome)
+    settlement.pausing.push(dispatch.number, offset, offset + 1)
+    this.#waiting.push(settlement)
+    return settlement
+  }
+
   get waiting(): readonly Settlement[] {
     return this.#waiting
   }
@@ -182,7 +190,7 @@ export class Settlements {
  * @param bytesMax  largest result that the broker accepts. It may have restarted with a lower limit since the job ended
  */
 export function settlePacket(
-  { outcome: reported, messages, results, isAwaited }: Settlement,
+  { outcome: reported, messages, pausing, results, isAwaited }: Settlement,
   subscriptionId: number,
   requestId: number,
   bytesMax: number,
@@ -202,7 +210,7 @@ export function settlePacket(
     requestId,
     subscriptionId,
     outcome,
-    messages,
+    messages: pausing.length > 0 ? pausing : messages,
     delayMs,
     reason,
     details,
@@ -211,5 +219,6 @@ export function settlePacket(
     canWait: (outcome === 'done' && !isAwaited) || undefined,
     lacksRoom,
     isUnstarted,
+    only: pausing.length > 0 ? 'pause' : 'hasBegun' in reported ? 'outcome' : undefined,
   }
 }

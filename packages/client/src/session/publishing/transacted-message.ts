@@ -1,5 +1,4 @@
-import type { SuspensionTerms } from '@gomq/protocol'
-import type { PackedResult } from '../groups/settlements.js'
+import type { PackedResult, SuspensionTerms } from '@gomq/protocol'
 
 /** A message that a transaction acknowledges. */
 export interface TransactedMessage {

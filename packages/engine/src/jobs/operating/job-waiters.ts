@@ -116,7 +116,7 @@ export class JobWaiters implements Timed {
           if (job === undefined || bytes >= READ_BYTES_MAX) this.#due.push(due[i]!)
           else {
             if (!(job instanceof GomqError)) bytes += job.result?.byteLength ?? 0
-            this.#answer(due[i]!.waiter, job)
+            this.#answer(due[i]!.waiter, due[i]!.waiter.wantsResult ? job : statusOf(job, due[i]!.report))
           }
         }
         this.answerDue()
@@ -135,7 +135,7 @@ export class JobWaiters implements Timed {
     const { rowId, wantsResult, seen } = waiter
     const job = this.#context.jobs.committed(rowId)
     if (job !== undefined && wantsResult && !isLate && !isJobEnd(job.stage)) return false
-    const report = job && this.#reports.report(waiter.principal, job, wantsResult && !waiter.handleOutput)
+    const report = job && this.#reports.report(waiter.principal, job, !waiter.handleOutput)
     if (!wantsResult && !isLate && report?.listed.version === seen) return false
     this.#stopWaiting(waiter)
     if (report !== undefined) this.#due.push({ waiter, report })
@@ -160,4 +160,10 @@ export class JobWaiters implements Timed {
     this.#context.budget.waits.add(waiter.user, -1)
     return true
   }
+}
+
+/** The result of a job that is done was read only to learn whether it is missing. */
+function statusOf(job: ListedJob | GomqError, { listed }: Report): ListedJob | GomqError {
+  if (listed.state !== 'done') return job
+  return job instanceof GomqError ? listed : { ...job, result: null }
 }

@@ -50,11 +50,6 @@ export class JobReasons {
     const attributes = state.jobs.attributesAt(job.rowId)
     const traits = attributes ? state.jobs.sharedAttributes.traitsOf(attributes) : {}
     const { behind, ...cause } = facts.causeOf(job.offset, traits, message === undefined)
-    const hold = jobs.holds.size > 0 ? jobs.holds.get(jobs.idOf(job.rowId)!) : undefined
-    if (hold !== undefined && cause.reason !== 'pause') {
-      const isLost = this.#context.connections.get(hold.connectionId) === undefined
-      return { reason: isLost ? 'lostWorker' : 'busy', since, worker: this.#lastWorkerOf(job) }
-    }
     if (behind !== undefined) return { ...cause, heldBy: this.#idAt(behind), since }
     return cause.reason === 'name' ? { ...cause, heldBy: this.#namesakeOf(job), since } : { ...cause, since }
   }

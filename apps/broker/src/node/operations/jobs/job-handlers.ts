@@ -38,7 +38,9 @@ export function jobHandlers(broker: Broker): Pick<Handlers, 'getJob' | 'cancelJo
       })
       // A wait is how a result is read. Its caller would take `null` for the result.
       const missing = waitMs > 0 ? missingResultError(job!) : undefined
-      if (missing !== undefined) throw missing
+      // A worker may have sent any code, and callers send their request again after some.
+      if (missing !== undefined)
+        throw missing.code === 'MESSAGE_TOO_LARGE' ? missing : new GomqError('INVALID_ARGUMENT', missing.message)
       const described = await describeJob(broker, requester, job!.id)
       hold((job!.result?.byteLength ?? 0) + (described?.message?.byteLength ?? 0))
       const whole = described && {

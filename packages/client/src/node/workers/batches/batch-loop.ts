@@ -1,10 +1,10 @@
 import { performance } from 'node:perf_hooks'
 import type { GroupMessage } from '../../groups/group-message.js'
-import type { HeldState } from '../../groups/group-message-owner.js'
 import { diesOfRefusal } from '../../groups/refused-saves.js'
 import * as internal from '../../member-keys.js'
 import { isLastAttempt, isRetry, runsOnce } from '../last-attempt.js'
 import { type LoopParts, releasesIfSurplus } from '../loop-parts.js'
+import type { BatchEnds } from './batch-ends.js'
 import { splitByLimit, startShorterLimits } from './batch-limits.js'
 import { type FailedCall, narrowDown } from './batch-narrowing.js'
 import { BatchSteps } from './batch-steps.js'
@@ -49,7 +49,7 @@ export class BatchLoop<T> {
   /** Makes one attempt for each of the messages. @param first  the first slot of this loop in `running.slots` */
   async #workOnBatch(taken: GroupMessage<T>[], first: number): Promise<void> {
     const { consumer, running, closing, turns, outcomes, announce } = this.#parts
-    const slotOf = new Map<HeldState, number>()
+    const slotOf = new Map<object, number>()
     const putInSlot = (message: GroupMessage<T>) => {
       const { held } = message[internal.attempt]
       if (!slotOf.has(held)) slotOf.set(held, first + slotOf.size)
@@ -111,7 +111,9 @@ export class BatchLoop<T> {
     const { closing, runner, hooks, outcomes } = this.#parts
     if (messages.length === 0) return undefined
     let thrown: { readonly error: unknown } | undefined
-    const handle = async () => runner.run(messages)
+    let ends: BatchEnds | undefined
+    // A hook may return something else.
+    const handle = async () => (ends = (await runner.run(messages)) as BatchEnds | undefined)
     const endLimits = startShorterLimits(messages, runner.timeoutMsOf, (job, error) =>
       outcomes.handleFailure(job, error),
     )
@@ -122,15 +124,22 @@ export class BatchLoop<T> {
     }
     const open: GroupMessage<T>[] = []
     const late = endLimits()
-    for (const { [internal.attempt]: attempt } of messages) if (attempt.writing !== undefined) await attempt.writing
-    if (closing.hasStarted && messages.some((each) => each[internal.attempt].isStoppedAtCheckpoint))
+    for (const [i, { [internal.attempt]: attempt }] of messages.entries()) {
+      const pending = attempt.pendingWrites(thrown !== undefined || ends?.[i]?.status === 'rejected')
+      if (pending !== undefined) await pending
+    }
+    if (closing.hasStarted && messages.some((each) => each[internal.attempt].stop.isAtCheckpoint))
       await closing.stopBatch(messages, steps.longestMs)
     // An error does not concern the messages that the handler has settled before.
-    for (const message of messages.filter((each) => !late.has(each)))
-      if (thrown !== undefined && !message.isSettled) {
+    for (const [i, message] of messages.entries()) {
+      if (late.has(message)) continue
+      const end = ends?.[i]
+      const result = end?.status === 'fulfilled' ? end.value : undefined
+      if (end?.status === 'rejected') outcomes.handleFailure(message, end.reason)
+      else if (thrown !== undefined && !message.isSettled) {
         if (
           closing.interruption !== undefined ||
-          message[internal.attempt].isStoppedAtCheckpoint ||
+          message[internal.attempt].stop.isAtCheckpoint ||
           diesOfRefusal(message, thrown.error)
         )
           outcomes.handleFailure(message, thrown.error)
@@ -139,17 +148,18 @@ export class BatchLoop<T> {
         // A late job may have caused the error, so the other jobs keep their attempts.
         else if (late.size > 0 && !message.signal.aborted) outcomes.abandon(message, thrown.error, thrown.error)
         else open.push(message)
-      } else if (message[internal.attempt].unheededCall === undefined) outcomes.handleSuccess(message, undefined)
-      else await this.#finishInBatch(message)
+      } else if (message[internal.attempt].unheededCall === undefined) outcomes.handleSuccess(message, result)
+      else await this.#finishInBatch(message, result)
+    }
     return open.length === 0 ? undefined : { messages: open, wasAlone: messages.length === 1, error: thrown!.error }
   }
 
   /** Ends the work on a message that has not failed with its batch. */
-  async #finishInBatch(message: GroupMessage<T>): Promise<void> {
+  async #finishInBatch(message: GroupMessage<T>, result?: unknown): Promise<void> {
     const { outcomes } = this.#parts
     try {
       await message[internal.attempt].unheededCall
-      outcomes.handleSuccess(message, undefined)
+      outcomes.handleSuccess(message, result)
     } catch (error) {
       outcomes.handleFailure(message, error)
     }

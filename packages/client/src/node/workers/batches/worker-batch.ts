@@ -1,4 +1,3 @@
-import type { HeldMessage } from '../../../session/groups/membership.js'
 import { GROUP_HELD_MAX_DEFAULT } from '../../../session/limits.js'
 import type { GroupConsumer } from '../../groups/group-consumer.js'
 import type { GroupMessage } from '../../groups/group-message.js'
@@ -107,5 +106,5 @@ export function callsFor<T>(messages: GroupMessage<T>[], size: number): GroupMes
 
 /** Whether a consumer was lost while it worked on the message. */
 function isSuspect({ [internal.attempt]: attempt }: GroupMessage<unknown>): boolean {
-  return (attempt.held as HeldMessage).dispatch.afterCrash === 'started'
+  return attempt.held.dispatch.afterCrash === 'started'
 }

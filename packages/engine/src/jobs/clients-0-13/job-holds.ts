@@ -1,10 +1,13 @@
+// This folder serves only clients of 0.13.0, which send an outcome in the middle of its handler and may update the
+// payload afterwards. The release after 0.14 deletes it, with `hold` and `unhold` in QUEUEREQ and all that only it uses.
+
 import type { JobHolder, QueuereqPacket } from '@gomq/protocol'
 import { checkWorksIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connections/connection.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
-import type { CommandWaits } from './command-waits.js'
+import type { CommandWaits } from '../operating/command-waits.js'
 
 /**
  * Keeps the next attempt of a job from starting while the handler that released it may update the payload. A hold

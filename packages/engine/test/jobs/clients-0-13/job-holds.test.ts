@@ -63,7 +63,6 @@ test('a hold lasts while its worker may reconnect', () => {
   send(1, 'hold')
   expect(bench.engine.listing.waits.ofQueue(QUEUE, bench.nowMs)).toMatchObject([{ reason: 'busy' }])
   bench.lose(1)
-  expect(bench.engine.listing.waits.ofQueue(QUEUE, bench.nowMs)).toMatchObject([{ reason: 'lostWorker' }])
   expect([startsWithin(GROUP_AWAY_MS - 500), startsWithin(1_000) || startsWithin(100)]).toEqual([false, true])
 })
 

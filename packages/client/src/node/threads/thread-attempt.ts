@@ -1,0 +1,158 @@
+import {
+  GomqError,
+  type JobUpdate,
+  type ListedJob,
+  type PackedResult,
+  packValue,
+  type ReportedOutcome,
+  type SuspensionTerms,
+  unpackValue,
+} from '@gomq/protocol'
+import { type AttemptCalls, type AttemptedMessage, type GroupTraits, wantedMsOf } from '../groups/attempt-calls.js'
+import { isPermanent, markRefused } from '../groups/refused-saves.js'
+import { WatchedCall } from '../groups/watched-call.js'
+import type { ChildJob } from '../jobs/suspend-options.js'
+import * as internal from '../member-keys.js'
+import { silent } from '../subscribing/silent.js'
+import { type MessageMethod, plainError, type WorkOrder, withOwnBuffer } from './thread-messages.js'
+
+/** How a {@link ThreadAttempt} reaches the main thread. */
+interface MainThread extends Pick<AttemptCalls, 'progress' | 'log' | 'charge'> {
+  call<Result = void>(method: MessageMethod, argument?: unknown): Promise<Result>
+}
+
+/** The attempt as a handler in a thread has it. It passes each call to the `Attempt` in the main thread, which decides. */
+export class ThreadAttempt implements AttemptCalls {
+  readonly group = undefined
+  readonly number: number
+  readonly traits: GroupTraits
+  readonly resultBytesMax: number
+  readonly #message: AttemptedMessage
+  readonly #main: MainThread
+  readonly #controller = new AbortController()
+  #outcome: ReportedOutcome['kind'] | undefined
+  #isSuspended = false
+  #settlingCall: WatchedCall<unknown> | undefined
+  #checkpoint: Uint8Array | undefined
+
+  constructor(message: AttemptedMessage, { attempt, traits, resultBytesMax }: WorkOrder, main: MainThread) {
+    this.number = attempt
+    this.traits = traits
+    this.resultBytesMax = resultBytesMax
+    this.#message = message
+    this.#main = main
+  }
+
+  get signal(): AbortSignal {
+    return this.#controller.signal
+  }
+
+  get outcome(): ReportedOutcome['kind'] | undefined {
+    return this.#outcome
+  }
+
+  get isSettled(): boolean {
+    return this.#outcome !== undefined || this.#isSuspended
+  }
+
+  get checkpoint(): Uint8Array | undefined {
+    return this.#checkpoint ?? this.#message[internal.record].checkpoint
+  }
+
+  /** See `Attempt.unheededCall`. */
+  get unheededCall(): Promise<unknown> | undefined {
+    return this.#settlingCall?.isHeeded === false && this.#outcome === undefined ? this.#settlingCall : undefined
+  }
+
+  ack(result: PackedResult | undefined): Promise<void> {
+    return this.#settle('done', 'ack', withOwnBuffer(result))
+  }
+
+  fail(kind: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
+    return this.#settle(kind, 'fail', { kind, delayMs, error: reason == null ? undefined : plainError(reason) })
+  }
+
+  giveBack(outcome: ReportedOutcome): Promise<void> {
+    return this.#settle(outcome.kind, 'giveBack', outcome)
+  }
+
+  #settle(kind: ReportedOutcome['kind'], method: MessageMethod, argument: unknown): Promise<void> {
+    this.#outcome ??= kind
+    return silent(this.#main.call(method, argument))
+  }
+
+  suspend(terms: SuspensionTerms, children: readonly ChildJob[]): Promise<void> {
+    const pass = async () => {
+      await this.#main.call('suspend', [terms, children.map((child) => ({ ...child, value: plainValue(child.value) }))])
+      this.#isSuspended = true
+    }
+    const call = WatchedCall.of(
+      pass().catch((error: unknown) => {
+        if (isPermanent(error)) markRefused(this.#message, error)
+        throw error
+      }),
+    )
+    this.watch(call)
+    return call
+  }
+
+  watch(call: WatchedCall<unknown>): void {
+    this.#settlingCall = call
+  }
+
+  transacted(): never {
+    const why = 'a message in a thread belongs to the connection of the program: it cannot be in a transaction here'
+    throw new GomqError('INVALID_ARGUMENT', `${why}; call the message's own ack or suspend`)
+  }
+
+  suspending(): never {
+    return this.transacted()
+  }
+
+  abort(reason: unknown): void {
+    this.#controller.abort(reason)
+  }
+
+  /** The worker keeps the message while the handler runs. */
+  async extend(ms: number | undefined): Promise<void> {
+    if (this.signal.reason?.code === 'MESSAGE_REASSIGNED') throw this.signal.reason
+    wantedMsOf(ms)
+  }
+
+  progress(value: Uint8Array): void {
+    this.#main.progress(value)
+  }
+
+  log(line: string): void {
+    this.#main.log(line)
+  }
+
+  charge(cost: number): void {
+    this.#main.charge(cost)
+  }
+
+  childrenFrom(from: number): Promise<readonly (ListedJob | null)[]> {
+    return this.#main.call('childrenFrom', from)
+  }
+
+  write(chunk: PackedResult): Promise<void> {
+    return silent(this.#main.call('write', withOwnBuffer(chunk)))
+  }
+
+  async saveCheckpoint(checkpoint: Uint8Array): Promise<void> {
+    await this.#main.call('saveCheckpoint', checkpoint)
+    this.#checkpoint = checkpoint
+  }
+
+  saveValue(update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
+    return this.#main.call('saveWith', update)
+  }
+
+  /** Only the main thread has a schema. */
+  expectSave(): void {}
+}
+
+/** The value as it will be stored. A copy for another thread would lose its `toJSON`. */
+function plainValue(value: unknown): unknown {
+  return typeof value === 'object' ? unpackValue(packValue(value).slice()) : value
+}
