@@ -8,7 +8,7 @@ import importlib.util
 import random
 import threading
 import unittest
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
 from typing import Any, NamedTuple
@@ -45,6 +45,14 @@ class Payment:
 
     def __post_init__(self):
         self.cents *= 100
+
+
+@dataclass
+class Toggle:
+    size: Size = field(compare=False)
+
+    def __post_init__(self):
+        self.size = Size.LARGE if self.size is Size.SMALL else Size.SMALL
 
 
 SCALARS = [
@@ -142,6 +150,7 @@ class RefusalTest(unittest.TestCase):
             (Box(b'a'), Box, 'x.content has the type bytes, and would arrive as str'),
             (Point(1), Any, 'x has the type Point, and would arrive as list'),
             ([Payment(15)], list[Payment], 'x[0].cents would arrive with another value; its class builds it again'),
+            ([Toggle(Size.SMALL)], list[Toggle], 'x[0].size would arrive with another value'),
             ([1, float('inf')], Any, 'x[1] is not JSON: it is inf; use None or text'),
             ({'wei': 10**20}, Any, "x['wei'] is an integer of more than 64 bits; send it as text"),
             (10**20, int, 'x is an integer of more than 64 bits'),
@@ -179,7 +188,7 @@ class RefusalTest(unittest.TestCase):
     def test_a_model_is_refused_if_a_field_would_change(self):
         import pydantic
 
-        class Card(pydantic.BaseModel):
+        class Card(pydantic.BaseModel, extra='allow'):
             cents: int = 0
             note: str = pydantic.Field('', exclude=True)
             number: str = '***'
@@ -194,6 +203,7 @@ class RefusalTest(unittest.TestCase):
         cards = {'cents': Card(cents=15), 'note': Card(note='a'), 'number': Card(number='1'), '_owner': owned}
         for name, card in cards.items():
             self.assertRaisesRegex(gomq.InvalidValueError, f'x.{name} would arrive with another', arriving, card, Card)
+        self.assertRaisesRegex(gomq.InvalidValueError, 'x.fee has the type', arriving, Card(fee=Decimal(1)), Card)
         self.assertEqual(arriving(Card(), Card).cents, 0)
 
     @unittest.skipUnless(importlib.util.find_spec('numpy'), 'needs numpy')

@@ -54,6 +54,19 @@ class ResultTest(unittest.TestCase):
             jobs = [hooks.add(None, kind=kind, after=[notify.enqueue(0)]) for kind in ('read', 'count')]
             self.assertEqual([job.result() for job in jobs], [['done', True, 'dead'], 1])
 
+    def test_a_result_that_does_not_fit_its_task_raises_only_when_read_and_a_cancelled_child_has_none(self):
+        def read(job):
+            misfit, cancelled = job.results()
+            self.assertRaisesRegex(gomq.InvalidValueError, 'is 7; expected bytes', getattr, misfit, 'result')
+            return [misfit.state, cancelled.result]
+
+        with capture({'hooks': {'read': read}}):
+            children = [sign.enqueue(b''), sign.enqueue(b'')]
+            children[0].complete(7)
+            children[1].cancel()
+            parent = hooks.add(None, kind='read', after=children, on_child_failure='run')
+            self.assertEqual(parent.result(), ['done', None])
+
     def test_a_test_states_bytes_and_the_results_of_children_as_they_arrive(self):
         self.assertEqual(gomq.testing.run(sign, {'body': b'\xff\0'}).result, b'\0\xff')
         run = gomq.testing.run(lambda job: str(sum(each.result for each in job.results())), results=[Decimal('9.90')])

@@ -399,7 +399,7 @@ attempt(later.complete)`)
     "[1, None, 3] [2, 'k', 0] done",
     String.raw`a [b'\x01']`,
     expect.stringMatching(/^JobDeadError JOB_DEAD .*no luck/),
-    expect.stringMatching(/^JobDeadError JOB_DEAD .*result is a function/),
+    expect.stringMatching(/^InvalidValueError INVALID_ARGUMENT .*is done, but has no result: result is a function/),
     'True',
     expect.stringMatching(/^WaitTimeoutError TIMEOUT .*it is delayed/),
     'True False',
