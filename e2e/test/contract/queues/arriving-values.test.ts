@@ -95,7 +95,7 @@ test('a duration of Temporal is taken wherever milliseconds are', async () => {
     keep: { done: { ms: HOUR } },
     rate,
   })
-  await queue.set({ retry: { delaysMs: [2, HOUR] } })
+  await queue.set({ retry: { delaysMs: [2, HOUR] }, keep: { done: { ms: HOUR } } })
   const job = await queue.add({ delayMs: HOUR }, { delayMs: HOUR, ttlMs: HOUR, keepMs: HOUR, attemptTimeoutMs: HOUR })
   const { value, dueAt, addedAt } = await job.get()
   expect([value, Math.round((+dueAt! - +addedAt!) / 60_000)]).toEqual([{ delayMs: 'PT1H' }, 60])
