@@ -72,6 +72,14 @@ test('a retry takes the dead children along, at any depth and in any queue, and 
   expect([workOff(bench, PAGES), workOff(bench, QUEUE)]).toEqual([[1, 2, 4], [5]])
 })
 
+test('a retry reaches a dead job through a child that waits for it', () => {
+  const bench = new QueueBench()
+  bench.add(page(1), page(2), page(3, { after: [1], onChildFailure: 'wait' }), queueJob(4, failing(2, 3)))
+  workOff(bench, PAGES, () => true)
+  bench.change('retry', 4)
+  expect([workOff(bench, PAGES), workOff(bench, QUEUE)]).toEqual([[1, 2, 3], [4]])
+})
+
 test("a retry leaves the dead children of a parent with 'run' alone", () => {
   const bench = new QueueBench()
   bench.add(page(1), queueJob(2, { after: [1] }))
@@ -164,6 +172,17 @@ test('a new leader finishes the resent retry of a large flow, and a second resen
   }
 })
 
+test('the retry of a large flow skips a child that another caller has retried meanwhile', () => {
+  const bench = new QueueBench()
+  const numbers = range(2, 3 * JOBS_CHANGED_AT_ONCE)
+  bench.add(...numbers.map((number) => page(number)), queueJob(1, failing(...numbers)))
+  workOff(bench, PAGES, () => true)
+  const parent = { group: QUEUE, id: idOf(1), name: null }
+  bench.engine.command(bench.nowMs, ({ jobCommands }) => jobCommands.retry(OPERATOR, parent, () => {}))
+  changePage(bench, 'retry', numbers.at(-1)!)
+  expect([workOff(bench, PAGES).length, workOff(bench, QUEUE)]).toEqual([numbers.length, [1]])
+})
+
 test('a move out of a dead-letter queue retries the flow of its original, or is refused', () => {
   const bench = failedFlow()
   const group = groupOfQueue('dead')
@@ -222,6 +241,29 @@ describe('the done children of a dead parent', () => {
     bench.cancel(1)
     importInto(bench, 900)
     expect(statesOf(bench, 52)).toEqual([undefined])
+  })
+
+  test('go also if the table was full before their parent died', () => {
+    const bench = new QueueBench({ jobsMax: 100 })
+    bench.add(page(2), page(3, { delay: 3_600_000 }), queueJob(1, failing(2, 3)))
+    importsInto(bench)
+    expect(statesOf(bench, 1, 2)).toEqual(['blocked', 'done'])
+    bench.cancel(3)
+    importInto(bench, 900)
+    expect(statesOf(bench, 1, 2)).toEqual(['dead', undefined])
+  })
+
+  test('leave no more room to the children of open parents than the table has', () => {
+    const bench = new QueueBench({ jobsMax: 100 })
+    importsInto(bench)
+    for (const parent of range(10, 8).map((round) => 100 * round)) {
+      const after = range(parent + 1, 20)
+      bench.add(...after.map((number) => page(number)), queueJob(parent, { after, delay: 3_600_000 }))
+      workOff(bench, PAGES)
+      bench.pass(2_000)
+    }
+    // Half of the table is left to the ended jobs of other queues.
+    expect(countOf(bench, 'delayed')).toBe(2)
   })
 
   test('stay while a broker of the cluster would run the parent without them', () => {
