@@ -220,6 +220,16 @@ test('a flow is cancelled from the page of its parent, and the job that ended la
   await expect.poll(async () => (await rowsOf(page))[0]).toContain(parts[0]!.id)
 })
 
+test('the retry of a dead parent counts its dead children, and the parent can be repeated', async () => {
+  await using _ = mq.queue('scans').work((job) => job.fail('no paper'))
+  const album = await mq.queue('albums').add('the album', { after: [await mq.queue('scans').add(1)] })
+  await album.result().catch(() => {})
+  const page = await open(`jobs/${album.id}`)
+  await page.getByRole('button', { name: 'Repeat' }).waitFor()
+  await change(page, 'Retry', '1 dead job of the queue scans would be queued')
+  await see(page, 'The job is retried.')
+})
+
 test('a paused tenant is listed before 60 busier ones, and any other can be found', async () => {
   const imports = mq.queue<number>('imports', { tenants: true })
   const tenants = Array.from({ length: 120 }, (_, at) => `customer-${at % 60}`)

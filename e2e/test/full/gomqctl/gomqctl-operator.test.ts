@@ -129,6 +129,14 @@ test('a job shows its value, its attempts, who has cancelled it, and its open ch
   expect((await run(`jobs list --parent ${parent}`)).rows.map(([id]) => id)).toEqual([running, ...dead])
 })
 
+test('the retry of one parent says which children it takes along', async () => {
+  const { queue, dead } = await busyQueue('scans')
+  const parent = await mq.queue('albums').add(1, { after: dead.map((id) => queue.job(id)) })
+  await parent.result().catch(() => {})
+  expect((await run(`jobs retry ${parent.id} --dry-run`)).err).toContain('3 dead jobs of the queue scans would be')
+  expect((await run(`jobs retry ${parent.id}`)).err).toContain('3 dead jobs of the queue scans are queued')
+})
+
 test('the lists of messages print the id of a job, and commands take it in place of an offset', async () => {
   const group = mq.group('reports')
   const worker = mq.worker('reports', { group: 'reports', maxAttempts: 1 }, (job) => job.fail('no data'))

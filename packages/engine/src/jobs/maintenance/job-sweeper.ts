@@ -660,7 +660,7 @@ export class JobSweeper implements Timed, TableWatcher {
     return left
   }
 
-  /** If all parents of a done job are dead, they give up their done children: without one, the others are of no use. */
+  /** If all parents of a done job are dead, they give up all done children: without one, none is of use. */
   #takeFromDeadParents(child: number, records: ControlRecord[], nowMs: number): void {
     const { jobs } = this.#context
     const { parents } = this.#parts

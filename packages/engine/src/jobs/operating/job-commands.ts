@@ -92,7 +92,7 @@ export class JobCommands {
     this.#parts = parts
   }
 
-  /** Opens a dead job again, with all its attempts and its dead children. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
+  /** Retries a dead job and its dead children, with all attempts. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
   retry(
     principal: Principal,
     address: JobAddress,
@@ -394,7 +394,7 @@ export class JobCommands {
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, due?.handleCommitted)
   }
 
-  /** Removes the checkpoint of a job, if it has one. Reads add it until the commit, so no worker gets the job before. */
+  /** Removes a job's checkpoint, if it has one. Reads add it until the commit, so no worker gets the job before. */
   #startingOver({ rowId, offset, attributes }: JobRow) {
     if (!this.#context.state.jobs.checkpoints.byRowId.has(rowId)) return undefined
     const release = this.#parts.waits.withhold(attributes.group, [rowId], false)

@@ -172,15 +172,17 @@ test('a new leader finishes the resent retry of a large flow, and a second resen
   }
 })
 
-test('the retry of a large flow skips a child that another caller has retried meanwhile', () => {
+test.each(['retried', 'deleted'])('the retry of a large flow skips children that are %s meanwhile', (change) => {
   const bench = new QueueBench()
   const numbers = range(2, 3 * JOBS_CHANGED_AT_ONCE)
   bench.add(...numbers.map((number) => page(number)), queueJob(1, failing(...numbers)))
   workOff(bench, PAGES, () => true)
   const parent = { group: QUEUE, id: idOf(1), name: null }
   bench.engine.command(bench.nowMs, ({ jobCommands }) => jobCommands.retry(OPERATOR, parent, () => {}))
-  changePage(bench, 'retry', numbers.at(-1)!)
-  expect([workOff(bench, PAGES).length, workOff(bench, QUEUE)]).toEqual([numbers.length, [1]])
+  if (change === 'retried') changePage(bench, 'retry', numbers.at(-1)!)
+  else bench.command(({ groups }, nowMs) => groups.remove(PAGES, nowMs))
+  const ran = [workOff(bench, PAGES).length, workOff(bench, QUEUE)]
+  expect(ran).toEqual(change === 'retried' ? [numbers.length, [1]] : [0, []])
 })
 
 test('a move out of a dead-letter queue retries the flow of its original, or is refused', () => {
