@@ -98,10 +98,15 @@ async function work(mq: GomqClient, message: GroupMessage<Job>, run: string, act
   clearInterval(moments)
   if (act === 'crash') process.kill(process.pid, 'SIGKILL')
   note({ type: 'end', job, run })
+  const noteStored = () => note({ type: 'answer', job, run, code: 'ok' })
+  const noteRefused = (error: { code?: string }) =>
+    note({ type: 'answer', job, run, code: error.code ?? String(error) })
+  // The worker sends a decision after the handler, and no call of the program gets the broker's answer to it.
+  const watchDecision = () => Object(message)[Symbol.for('gomq.member.attempt')].stored.then(noteStored, noteRefused)
   await perform(mq, message, run, act)?.then(
-    () => note({ type: 'answer', job, run, code: 'ok' }),
+    () => (act === 'ack' || act === 'commit' ? noteStored() : void setImmediate(watchDecision)),
     (error) => {
-      note({ type: 'answer', job, run, code: error.code ?? String(error) })
+      noteRefused(error)
       throw error
     },
   )

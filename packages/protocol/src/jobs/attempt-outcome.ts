@@ -27,7 +27,7 @@ export type PostponedOutcome =
       readonly whole: 'tenant' | 'group'
       readonly lacksRoom?: true | undefined
       /** Set by a client that has sent the pause ahead of this outcome. */
-      readonly hasBegun?: true
+      readonly hasStarted?: true
     }
   /** The broker has refused the handler for lack of memory or disk space. It replaces the delay with its own. */
   | { readonly kind: 'waitsForCapacity'; readonly delayMs: number }

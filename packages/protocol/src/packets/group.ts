@@ -303,8 +303,8 @@ export interface SettlePacket {
   /** For `returned`: whether the program never got the messages. They then do not count for a rate. */
   readonly isUnstarted?: boolean | null | undefined
   /**
-   * With `pauses`, for a handler that still runs: `pause` begins the pause, and the member keeps the messages. `outcome`
-   * follows at the handler's end. Missing or null: the packet does both.
+   * With `pauses`, for a handler that still runs: `pause` begins the pause, and the member keeps the messages.
+   * `outcome` follows at the handler's end. Missing or null: the packet does both.
    */
   readonly only?: 'pause' | 'outcome' | null | undefined
 }

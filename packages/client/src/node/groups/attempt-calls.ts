@@ -51,7 +51,7 @@ export interface AttemptCalls {
   ack(result: PackedResult | undefined): Promise<void>
   fail(kind: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void>
   /** Releases or postpones the message. */
-  giveBack(outcome: ReportedOutcome): Promise<void>
+  requeue(outcome: ReportedOutcome): Promise<void>
   suspend(terms: SuspensionTerms, children: readonly ChildJob[]): Promise<void>
   /** Notes a call that is meant to settle the message, and may fail to. */
   watch(call: WatchedCall<unknown>): void

@@ -244,7 +244,7 @@ export class Attempt implements AttemptCalls {
     return this.#settle({ kind, delayMs, reason: messageOf(reason), ...factsOf(reason) }, reason)
   }
 
-  giveBack(outcome: ReportedOutcome): Promise<void> {
+  requeue(outcome: ReportedOutcome): Promise<void> {
     return this.#settle(outcome)
   }
 
@@ -255,7 +255,7 @@ export class Attempt implements AttemptCalls {
     const waitsForEnd = this.#state.is === 'running' && outcome.kind !== 'done' && !this.held.isSettled
     if (!waitsForEnd) return this.#report(outcome, failure, result)
     const pauses = outcome.kind === 'paused' && this.#loss === undefined
-    const decision: ReportedOutcome = pauses ? { ...outcome, hasBegun: true } : outcome
+    const decision: ReportedOutcome = pauses ? { ...outcome, hasStarted: true } : outcome
     this.#state = { is: 'decided', outcome: decision, failure, atMs: performance.now() }
     if (!pauses) return this.#loss === undefined ? Promise.resolve() : silent(Promise.reject(this.#loss))
     const paused = silent(this.#owner.pause(this.held, outcome))

@@ -229,7 +229,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
    */
   release(): Promise<void> {
-    return this.#attempt.giveBack(OUTCOMES.released)
+    return this.#attempt.requeue(OUTCOMES.released)
   }
 
   /** @ignore  As a callback it gets an argument that is no options. There the compiler takes `any` for `None`. */
@@ -250,14 +250,14 @@ export class GroupMessage<T = unknown> extends Message<T> {
       const delayMs = wholeDelay(ms)
       const { wholeTenant, wholeGroup } = checkOptions(options, POSTPONE_RULES)
       const { tenantsBy } = this.#attempt.traits
-      if (!wholeTenant && !wholeGroup) return this.#attempt.giveBack({ kind: 'postponed', delayMs })
+      if (!wholeTenant && !wholeGroup) return this.#attempt.requeue({ kind: 'postponed', delayMs })
       const noun = nounsOf(this.topic).group
       if (!wholeGroup && tenantsBy === undefined)
         throw new GomqError(
           'INVALID_ARGUMENT',
           `wholeTenant needs a ${noun} with tenants; give the ${noun} that option, or use wholeGroup`,
         )
-      return this.#attempt.giveBack({ kind: 'paused', delayMs, whole: wholeGroup ? 'group' : 'tenant' })
+      return this.#attempt.requeue({ kind: 'paused', delayMs, whole: wholeGroup ? 'group' : 'tenant' })
     })
   }
 

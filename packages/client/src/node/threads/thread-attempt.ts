@@ -21,7 +21,7 @@ interface MainThread extends Pick<AttemptCalls, 'progress' | 'log' | 'charge'> {
   call<Result = void>(method: MessageMethod, argument?: unknown): Promise<Result>
 }
 
-/** The attempt as a handler in a thread has it. It passes each call to the `Attempt` in the main thread, which decides. */
+/** The attempt of a handler in a thread. It passes each call to the `Attempt` in the main thread, which decides. */
 export class ThreadAttempt implements AttemptCalls {
   readonly group = undefined
   readonly number: number
@@ -72,8 +72,8 @@ export class ThreadAttempt implements AttemptCalls {
     return this.#settle(kind, 'fail', { kind, delayMs, error: reason == null ? undefined : plainError(reason) })
   }
 
-  giveBack(outcome: ReportedOutcome): Promise<void> {
-    return this.#settle(outcome.kind, 'giveBack', outcome)
+  requeue(outcome: ReportedOutcome): Promise<void> {
+    return this.#settle(outcome.kind, 'requeue', outcome)
   }
 
   #settle(kind: ReportedOutcome['kind'], method: MessageMethod, argument: unknown): Promise<void> {

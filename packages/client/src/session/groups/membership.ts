@@ -542,7 +542,7 @@ export class Membership {
       settlement.written.push(message.offset, message.written)
     if (isFailure(outcome))
       settlement.onFinished(() => (message.isDying = rangesOf(settlement.dying).has(message.offset)))
-    if (outcome.kind === 'paused' && !outcome.hasBegun) this.#releasePaused(message, outcome)
+    if (outcome.kind === 'paused' && !outcome.hasStarted) this.#releasePaused(message, outcome)
     return settlement
   }
 

@@ -219,6 +219,6 @@ export function settlePacket(
     canWait: (outcome === 'done' && !isAwaited) || undefined,
     lacksRoom,
     isUnstarted,
-    only: pausing.length > 0 ? 'pause' : 'hasBegun' in reported ? 'outcome' : undefined,
+    only: pausing.length > 0 ? 'pause' : 'hasStarted' in reported ? 'outcome' : undefined,
   }
 }

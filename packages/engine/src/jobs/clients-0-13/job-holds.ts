@@ -1,5 +1,5 @@
 // This folder serves only clients of 0.13.0, which send an outcome in the middle of its handler and may update the
-// payload afterwards. The release after 0.14 deletes it, with `hold` and `unhold` in QUEUEREQ and all that only it uses.
+// payload afterwards. Delete it after 0.14, with `hold` and `unhold` in QUEUEREQ and all that only it uses.
 
 import type { JobHolder, QueuereqPacket } from '@gomq/protocol'
 import { checkWorksIn } from '../../access/group-access.js'

@@ -3,8 +3,11 @@ import { endOfString, GomqError, JSON_DEPTH_MAX, VALUE_DEPTH_MAX, VALUE_OBJECT_W
 /** Names of one object that count as one element. Further ones weigh more, because checks copy objects by entry. */
 const LIGHT_NAMES_MAX = 1000
 
+/** The code of `"`. */
 export const QUOTE = 0x22
+/** The code of `\`. */
 export const BACKSLASH = 0x5c
+/** The code of `,`. */
 export const COMMA = 0x2c
 const COLON = 0x3a
 
