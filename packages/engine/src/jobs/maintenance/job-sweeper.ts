@@ -628,7 +628,7 @@ export class JobSweeper implements Timed, TableWatcher {
   }
 
   /**
-   * Forgets ended jobs whose time is over or whose capacity is needed, unless they were redriven or a parent needs them.
+   * Forgets ended jobs whose time is over or whose capacity is needed, unless they are retried or still needed.
    * @returns what is left of `countMax`
    */
   #expire(countMax: number, records: ControlRecord[], nowMs: number): number {
@@ -660,7 +660,7 @@ export class JobSweeper implements Timed, TableWatcher {
     return left
   }
 
-  /** If all parents of a done job are dead, they give up all done children: without one, none is of use. */
+  /** If all parents of a done job are dead, each gives up all its done children, since it cannot run again. */
   #takeFromDeadParents(child: number, records: ControlRecord[], nowMs: number): void {
     const { jobs } = this.#context
     const { parents } = this.#parts
