@@ -42,6 +42,7 @@ export const CLIENT_PAGES: Readonly<Record<string, Readonly<Record<string, Secti
         ...['MessageInWork', 'WaitingMessage'],
       ],
       Transactions: ['Transaction.*'],
+      'Values and times': ['Arrived', 'Checkpoint', 'Time', 'Duration', 'Temporal.*', 'WithDurations'],
       'Delays and schedules': ['Delayed.*', 'ScheduleOptions', 'Schedules', 'Schedule.*'],
       'Typed topics and schemas': ['TypedTopic', 'Typed.*', 'OnInvalid', 'Invalid.*', 'StandardSchema', 'Schema.*'],
       Hooks: ['ClientHook', 'PublishCall', 'PublishOutcome', 'RequestCall', 'Delivery', 'ServerAddress'],
