@@ -21,11 +21,13 @@ export type Time = Date | number | TemporalTime
 export type Duration = number | TemporalDuration
 
 /** Settings whose fields in milliseconds also take a `Temporal.Duration`. */
-export type WithDurations<Settings> = {
+export type WithDurations<Settings> = DurationFields<Settings>
+
+type DurationFields<Settings> = {
   readonly [Name in keyof Settings]: Name extends DurationName
     ? Settings[Name] | (NonNullable<Settings[Name]> extends readonly number[] ? readonly Duration[] : TemporalDuration)
     : Name extends GroupName
-      ? WithDurations<Settings[Name]>
+      ? DurationFields<Settings[Name]>
       : Settings[Name]
 }
 

@@ -51,12 +51,14 @@ type IsMethod<Field> = unknown extends Field
       : false
 
 /** Makes the compiler refuse a checkpoint with a part that would not come back, such as a `Set`. */
-export type Checkpoint<State> = unknown extends State
+export type Checkpoint<State> = PlainData<State>
+
+type PlainData<State> = unknown extends State
   ? State
   : State extends Unchanged | bigint
     ? State
     : State extends ReadonlySet<unknown> | ReadonlyMap<unknown, unknown> | Bytes | Method
       ? 'a checkpoint must be plain data; save a Set or a Map as an array'
       : State extends readonly (infer Item)[]
-        ? readonly Checkpoint<Item>[]
-        : { readonly [Name in keyof State]: Checkpoint<State[Name]> }
+        ? readonly PlainData<Item>[]
+        : { readonly [Name in keyof State]: PlainData<State[Name]> }
