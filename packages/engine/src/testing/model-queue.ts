@@ -527,6 +527,10 @@ export class ModelQueue implements QueueCalls {
     return [...new Set([...blocked, ...this.#failedChildrenOf(row)].flatMap((child) => this.#retriedWith(child))), row]
   }
 
+  #mayRunAgain(row: Row): boolean {
+    return !row.hasErasedChild && (isOpen(row) || this.#isRetriable(row))
+  }
+
   #isRetriable(row: Row): boolean {
     return row.state === 'dead' && (!row.isDiscarded || this.#isNeeded(row)) && !this.hasExpired(row)
   }
@@ -535,6 +539,11 @@ export class ModelQueue implements QueueCalls {
     const row = this.#row(id)
     if ((value ?? delayMs ?? priority) === undefined) refuse('INVALID_ARGUMENT')
     if (row.state === 'dead' ? row.isDiscarded : !isOpen(row) || row.isRunning) refuse('WRONG_JOB_STATE')
+    if (row.state === 'dead' && delayMs !== undefined) {
+      const below = this.#retriedWith(row).slice(0, -1)
+      if (row.hasErasedChild || !below.every((each) => this.#mayRunAgain(each))) refuse('WRONG_JOB_STATE')
+      for (const each of below) if (each.state === 'dead') this.#retry(each)
+    }
     const hasOtherPriority = priority !== undefined && priority !== row.priority
     const leftMs = Math.max(0, row.dueMs - this.now.ms)
     if (hasOtherPriority) Object.assign(row, { priority })
@@ -559,8 +568,8 @@ export class ModelQueue implements QueueCalls {
   }
 
   #allows(action: Action, row: Row): boolean {
-    const mayRun = (each: Row) => !each.hasErasedChild && (isOpen(each) || this.#isRetriable(each))
-    if (action === 'retry') return row.state === 'dead' && this.#retriedWith(row).every(mayRun)
+    if (action === 'retry')
+      return row.state === 'dead' && this.#retriedWith(row).every((each) => this.#mayRunAgain(each))
     if (action === 'runNow') return row.state === 'delayed' || row.state === 'retrying'
     return !row.isRunning && (isOpen(row) || !this.#isNeeded(row))
   }

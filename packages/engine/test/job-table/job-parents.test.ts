@@ -203,11 +203,11 @@ test('outside a queue a failed parent frees its name at once, and dies when it i
   expect(bench.state.groups.get('g')!.dead.size).toBe(1)
 })
 
-test('a dead parent that gets a new time dies again', () => {
+test('a dead parent that gets a new time is retried with its child', () => {
   const bench = withDeadJob()
   bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
   expect(bench.update(2, { delay: 0 })).toEqual([{ count: 1, next: null }])
-  expect(statesOf(bench, 2)).toEqual(['dead'])
+  expect(statesOf(bench, 1, 2)).toEqual(['queued', 'blocked'])
 })
 
 test('a delayed parent dies at once, and keeps its time and its ttlMs when it is retried', () => {

@@ -309,6 +309,7 @@ const failingStep = weighted(
   [3, stepOf('work', { job, outcome })],
   [2, stepOf('change', { action: of('retry'), job })],
   [1, stepOf('changeAll', { action: of('retry'), filter })],
+  [1, stepOf('update', { job, update })],
 )
 
 /** Random programs of deep flows, whose jobs die while their siblings go on, and are retried. */

@@ -1,9 +1,10 @@
-import { type ErrorCode, GomqError } from '@gomq/protocol'
+import { type ErrorCode, GomqError, isExpired } from '@gomq/protocol'
 import { mayChangeJob, maySeeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
+import type { LogReads } from '../../log/log-reads.js'
 import { hasFailed } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
@@ -42,16 +43,41 @@ export class FlowRetries {
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #waits: CommandWaits
+  readonly #reads: LogReads
 
-  constructor(context: EngineContext, groups: GroupPort, waits: CommandWaits) {
+  constructor(context: EngineContext, groups: GroupPort, waits: CommandWaits, reads: LogReads) {
+    this.#reads = reads
     this.#context = context
     this.#groups = groups
     this.#waits = waits
   }
 
-  /** The dead jobs that a retry of these would reach. */
-  reachedFrom(chosen: readonly JobRow[]): JobRow[] {
-    return this.#membersOf(chosen).flatMap(({ job }) => (job.stage === 'dead' ? job : []))
+  /** Finds the messages that a retry of these jobs reaches, and whose `ttlMs` has passed. Only a read shows that. */
+  findExpired(chosen: readonly JobRow[], then: (expired: ReadonlySet<number> | GomqError) => void): void {
+    const { state, delivery } = this.#context
+    const offsets = this.#membersOf(chosen).flatMap(({ job }) =>
+      job.stage === 'dead' && state.jobs.ttlMsOf(job) > 0 ? job.offset : [],
+    )
+    const hasExpired = (batch: Uint8Array) => isExpired(batch, delivery.nowMs)
+    this.#reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) =>
+      then(error ?? new Set(offsets.filter((offset) => kept.get(offset) ?? !damaged.has(offset)))),
+    )
+  }
+
+  /** Retries the dead descendants of a job that the caller is about to open again, if that is a dead parent. */
+  retryBelow(principal: Principal, rowId: number, then: (refusal?: GomqError) => void): void {
+    const { jobs, state } = this.#context
+    const job = jobs.get(rowId)
+    if (job?.stage !== 'dead' || job.wait === undefined || whyDiscarded(state, job) !== undefined) return then()
+    this.findExpired([job], (expired) => {
+      if (expired instanceof GomqError) return then(expired)
+      const { retried, refused } = this.plan(principal, [job], expired)
+      if (refused.length > 0) return then(refused[0]!.error())
+      this.run(retried.slice(0, -1), () => {
+        this.#groups.flush()
+        then()
+      })
+    })
   }
 
   /**

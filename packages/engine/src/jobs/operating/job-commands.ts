@@ -1,10 +1,9 @@
-import { GomqError, isExpired, isJobEnd, type JobState, stateWord } from '@gomq/protocol'
+import { GomqError, isJobEnd, type JobState, stateWord } from '@gomq/protocol'
 import { checkChangesJob, mayChangeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
-import type { LogReads } from '../../log/log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { hasDiedOfChild, type Job, type JobAttributes } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
@@ -35,7 +34,6 @@ export type ChangeReply = Reply<ChangedJobs | GomqError>
 export interface JobCommandParts extends JobSweepParts {
   readonly queries: JobQueries
   readonly sweep: JobSweeper
-  readonly reads: LogReads
   readonly waits: CommandWaits
   readonly retries: FlowRetries
   /** @internal */
@@ -214,14 +212,8 @@ export class JobCommands {
   #change(step: Step, reply: ChangeReply): void {
     const found = this.#rowsOf(step)
     if (step.action === 'remove' && !step.effect?.isDry) return this.#removeWhenBack(step, found, reply)
-    const { jobs } = this.#context.state
-    // Only its message shows whether the `ttlMs` of a dead job has passed.
-    const dead = step.action === 'retry' ? this.#parts.retries.reachedFrom(found) : []
-    const offsets = dead.flatMap((job) => (jobs.ttlMsOf(job) > 0 ? job.offset : []))
-    const hasExpired = (batch: Uint8Array) => isExpired(batch, this.#context.delivery.nowMs)
-    this.#parts.reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) => {
-      if (error) return reply(error)
-      const expired = new Set(offsets.filter((offset) => kept.get(offset) ?? !damaged.has(offset)))
+    this.#parts.retries.findExpired(step.action === 'retry' ? found : [], (expired) => {
+      if (expired instanceof GomqError) return reply(expired)
       this.#parts.waits.whenAllReady(step.groups, () => this.#apply(step, expired, reply))
     })
   }

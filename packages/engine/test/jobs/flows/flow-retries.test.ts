@@ -225,12 +225,14 @@ describe('the done children of a dead parent', () => {
     expect(bench.engine.command(bench.nowMs, ({ verify }) => verify(bench.nowMs))).toEqual([])
   })
 
-  test('are never missed by a parent that gets a new time', () => {
+  test('are never missed by a parent, however it is opened again', () => {
     const bench = new QueueBench({ jobsMax: 100 })
     importsInto(bench)
     changePage(bench, 'retry', 101)
     expect(workOff(bench, PAGES)).toEqual([101])
-    bench.update(100, { delay: 0 })
+    expect(bench.update(100, { delay: 0 })).toMatchObject([{ message: expect.stringContaining('Repeat') }])
+    const { offset } = bench.get(100).job
+    bench.command(({ groups }, nowMs) => groups.redrive(QUEUE, [offset], nowMs))
     expect([workOff(bench, QUEUE), bench.status(100)]).toEqual([[], expect.stringMatching(/^dead: .*Repeat/)])
   })
 
