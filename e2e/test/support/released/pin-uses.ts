@@ -80,8 +80,8 @@ export async function expectPins(broker: HostedBroker, left: LeftPins): Promise<
     expect(await group('declared')).toMatchObject({ inWorkMax: 5, declared: DECLARED })
 
     for (const name of ['provisional', 'deleted']) {
-      await queue(name, { maxAttempts: 6 }).add('first')
-      expect(await group(name), name).toMatchObject({ maxAttempts: 6, events: true })
+      await queue(name, { keep: { dead: { count: 6 } } }).add('first')
+      expect(await group(name), name).toMatchObject({ keep: { dead: { count: 6 } }, events: true })
     }
 
     const [borrowing, failing] = [queue('borrowing'), queue('failing')]

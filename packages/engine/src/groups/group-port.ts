@@ -95,7 +95,10 @@ export interface MessagesOfGroup {
   /** For a check at rest: why nothing will move an unfinished message; undefined: something will. */
   whyStranded(topic: string, offset: number, nowMs: number): string | undefined
 
-  /** Makes the group of a queue unless it exists, and applies a producer's settings. @param principal  undefined: the broker itself */
+  /**
+   * Makes the group of a queue unless it exists, and applies a producer's settings.
+   * @param principal  undefined: the broker itself
+   */
   makeQueue(
     settings: GroupSettingsPart & { readonly isProvisional?: boolean },
     principal: Principal | undefined,

@@ -388,7 +388,7 @@ export class EngineQueue implements QueueCalls {
     this.rest()
   }
 
-  /** An HTTP or SQS worker asks for one job. What it prefetches and returns must change nothing. */
+  /** An HTTP or SQS worker asks for one job. What it prefetches and returns must change nothing, and neither must a lost answer. */
   receive(): ReturnType<EngineQueue['begin']> {
     const request = {
       ...SQS_WORKER,
@@ -397,10 +397,20 @@ export class EngineQueue implements QueueCalls {
       bytesMax: 1e6,
       waitMs: 0,
       leaseMs: undefined,
+      key: this.bench.requestId(),
     }
-    const [item, ...prefetched] = itemsOf(
-      this.#command(({ taking }, reply) => taking.take(QUEUE, request, this.bench.nowMs, reply)),
-    )
+    const take = () =>
+      itemsOf(this.#command(({ taking }, reply) => taking.take(QUEUE, request, this.bench.nowMs, reply)))
+    const items = take()
+    if (items.length > 0) {
+      // With a prefetched job, a new leader would answer no pause for a second.
+      if (this.crashesAfter !== undefined && items.length === 1) {
+        this.crashesAfter = undefined
+        this.crash()
+      }
+      assert.deepEqual(take(), items, 'a repeated take')
+    }
+    const [item, ...prefetched] = items
     for (const { text } of prefetched) this.prefetched.add(Number(text.split(' ')[1]))
     const returned = prefetched.map(({ receipt }) => ({
       receipt,
