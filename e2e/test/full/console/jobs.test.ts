@@ -548,6 +548,16 @@ test('of 2,000 queues the stuck one comes first, and sorting and filtering cover
   await expectAccessible(page)
 })
 
+test('a job that is done says why its result is not stored', async () => {
+  const queue = mq.queue('unstored')
+  await using _ = queue.work(() => Symbol())
+  const job = await queue.add(1)
+  await job.result().catch(() => {})
+  const page = await open(`jobs/${job.id}`)
+  await see(page, 'Its result is not stored.')
+  await see(page, 'result is a symbol')
+})
+
 test('a dead job shows its checkpoint, and can start over', async () => {
   const queue = mq.queue('resumed')
   const worker = queue.work((job) => job.saveCheckpoint({ nextRow: 230 }).then(() => job.fail('the bank is away')))

@@ -89,6 +89,11 @@ test('the output of a job is its result, and too much of it is none', async () =
     code: 'INVALID_ARGUMENT',
     message: expect.stringMatching(/is done, but has no result: .*the output/),
   })
+  expect((await gomqctl(broker, ['jobs', 'show', broken!.id])).stdout).toMatch(/result not stored: .*the output/)
+  expect(await gomqctl(broker, ['jobs', 'wait', broken!.id])).toMatchObject({
+    stdout: '',
+    stderr: expect.stringContaining('is done, but has no result'),
+  })
 })
 
 test('programs run side by side, and keep their messages beyond ackTimeoutMs and over a restart of the broker', async () => {

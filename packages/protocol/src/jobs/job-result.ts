@@ -22,7 +22,7 @@ export function missingResultError(job: {
   readonly code: string | null
   readonly error: string | null
 }): GomqError | undefined {
-  if (job.state !== 'done' || job.code === null) return undefined
+  if (job.state !== 'done' || job.code == null) return undefined
   const code = Object.hasOwn(ERROR_TABLE, job.code) ? (job.code as ErrorCode) : 'INVALID_ARGUMENT'
   return new GomqError(code, `job ${job.id} is done, but has no result: ${job.error}`, { retriable: false })
 }
