@@ -542,7 +542,6 @@ export {
 export { hasHiddenData } from './value/hidden-data.js'
 export { endOfString, parseJson } from './value/json-reader.js'
 export { packedPieces, packedText } from './value/packed-text.js'
-export { valueBytes } from './value/value-bytes.js'
 export { jsonOf } from './value/value-json.js'
 export { pathText } from './value/value-path.js'
 export { unpackValue } from './value/value-reader.js'

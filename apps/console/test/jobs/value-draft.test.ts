@@ -5,7 +5,7 @@ import { type Body, bodyOf, draftOf, resultIn } from '../../src/jobs/value-draft
 
 test('an edit of one field leaves the types of all others as they are', () => {
   const rest = {
-    typed: [new Date(1), Buffer.of(0, 255), 2n ** 60n, Number.NaN, Number.NEGATIVE_INFINITY, 1e300, 0.1, null],
+    typed: [new Date(1), Uint8Array.of(0, 255), 2n ** 60n, Number.NaN, Number.NEGATIVE_INFINITY, 1e300, 0.1, null],
     alike: ['1970-01-01T00:00:00.001Z', { $date: 'text' }, { $$bytes: new Date(2) }, { $date: 1, more: 2 }],
   }
   const headers = { 'content-type': 'application/msgpack' }

@@ -1,8 +1,12 @@
 /// <reference lib="esnext.temporal" />
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { type Arrived, jobKind, type Queue, type QueueJob } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, expectTypeOf, test } from 'vitest'
+import { z } from 'zod'
 import { queueWorld } from '../../support/clients/queue-world.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const HOUR = Temporal.Duration.from({ hours: 1 })
 const HOUR_MS = 3_600_000
@@ -107,6 +111,21 @@ test('a duration of Temporal is taken wherever milliseconds are', async () => {
     rate: { perMs: HOUR_MS },
   })
   await expect(job.result({ timeoutMs: Temporal.Duration.from({ microseconds: 1 }) })).rejects.toThrow('1 ms')
+})
+
+test('a handler in a thread gets the Buffers of a schema, and postpones by a duration of Temporal', async () => {
+  const file = join(temporaryDirectory(), 'handler.mjs')
+  const handler = `export default async (job) => {
+    if (job.postponements === 0) return job.postpone(Temporal.Duration.from({ milliseconds: 1 }))
+    const first = job.value.pdf.toString('base64')
+    await job.update({ value: { pdf: Buffer.from('new') } })
+    return [first, job.value.pdf.toString(), job.value.pdf]
+  }`
+  writeFileSync(file, handler)
+  const queue = (await queueWorld()).mq.queue('q', { schema: z.object({ pdf: z.instanceof(Buffer) }), maxAttempts: 1 })
+  queue.work(file, { timeoutMs: HOUR })
+  const job = await queue.add({ pdf: Buffer.from('%PDF') })
+  expect(await job.result()).toEqual(['JVBERg==', 'new', Buffer.from('new')])
 })
 
 test('a time without a zone and a duration without a fixed length are refused', async () => {

@@ -12,7 +12,6 @@ import {
   parseJson,
   parseJsonText,
   unpackValue,
-  valueBytes,
 } from '@gomq/protocol'
 
 /** A value and its headers as a record stores them. */
@@ -22,11 +21,11 @@ export interface EncodedValue {
 }
 
 /** What a program can do with a value that cannot be decoded. */
-const WAY_OUT = 'read message.bytes instead, or skip the message with message.ack()'
+export const WAY_OUT = 'read message.bytes instead, or skip the message with message.ack()'
 
 /**
  * Encodes a value for a record. Text and bytes stay as they are; other values become msgpack with a `content-type`
- * header. Refuses values that {@link decodeValue} could not restore.
+ * header. Refuses values that `decodeValue` could not restore.
  *
  * @param bytesMax  largest msgpack value
  * @throws GomqError INVALID_ARGUMENT   the value cannot be published; the error names the invalid part
@@ -54,33 +53,7 @@ function withoutMsgpackType(headers: Headers | null): Headers | null {
   return Object.keys(others).length === 0 ? null : others
 }
 
-/**
- * Reverses {@link encodeValue}.
- *
- * @throws GomqError BAD_RECORD  the bytes do not match the record's headers
- */
-export function decodeValue(bytes: Uint8Array, isText: boolean, headers: Headers | null): unknown {
-  if (isText) return decodeText(bytes)
-  if (headers === null || headers[CONTENT_TYPE_HEADER] !== MSGPACK_CONTENT_TYPE) return valueBytes(bytes)
-  try {
-    return unpackValue(bytes)
-  } catch (cause) {
-    throw new GomqError('BAD_RECORD', `${GomqError.from(cause).message}; ${WAY_OUT}`, { cause })
-  }
-}
-
-/** A value as its consumer will get it. One that {@link encodeValue} refuses stays as it is. */
-export function asArriving(value: unknown): unknown {
-  if (typeof value === 'string') return value
-  try {
-    const bytes = bytesOf(value)
-    return bytes === undefined ? unpackValue(packValue(value)) : valueBytes(bytes)
-  } catch {
-    return value
-  }
-}
-
-/** Like {@link decodeValue}, as text. A value that is neither text nor bytes becomes JSON. */
+/** Like `decodeValue`, as text. A value that is neither text nor bytes becomes JSON. */
 export function decodeAsText(bytes: Uint8Array, isText: boolean, headers: Headers | null): string {
   const isPacked = !isText && headers?.[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE
   return (isPacked ? packedText(bytes) : undefined) ?? decodeText(bytes)
@@ -96,7 +69,7 @@ export function isJson(headers: Headers | null): boolean {
 }
 
 /**
- * Parses JSON into the same value that {@link decodeValue} returns for a published object.
+ * Parses JSON into the same value that `decodeValue` returns for a published object.
  *
  * @param expectedBy  why JSON is expected, for the error
  * @throws GomqError BAD_RECORD  the bytes are not valid JSON

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { decodeText, decodeValue, encodeValue } from '../../src/session/value-codec.js'
+import { decodeValue } from '../../src/node/typed/arriving-value.js'
+import { decodeText, encodeValue } from '../../src/session/value-codec.js'
 
 const BYTES_MAX = 1000
 

@@ -1,4 +1,5 @@
 import { GomqError, type GroupMessage, type WorkHandler } from '@gomq/client'
+import { withoutTemporal } from '@gomq/client/internal'
 import type { GomqWorkerOptions } from './decorators.js'
 
 /** The longest delay of a timer, in milliseconds. */
@@ -18,7 +19,8 @@ export class MethodLimits {
   readonly #waiting: (() => void)[] = []
   #freeCount: number
 
-  constructor({ concurrency, timeoutMs }: GomqWorkerOptions, handle: WorkHandler) {
+  constructor(options: GomqWorkerOptions, handle: WorkHandler) {
+    const { concurrency, timeoutMs } = withoutTemporal(options)
     this.timeoutMs = typeof timeoutMs === 'number' && timeoutMs > 0 && timeoutMs <= TIMER_MS_MAX ? timeoutMs : undefined
     this.#freeCount = concurrency ?? 1
     this.#handle = handle

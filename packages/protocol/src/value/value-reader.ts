@@ -4,7 +4,6 @@ import { VALUE_DEPTH_MAX, VALUE_ELEMENTS_MAX, VALUE_OBJECT_WEIGHT } from '../lim
 import { keptBytes } from '../wire/kept-bytes.js'
 import { decodeUtf8 } from '../wire/utf8.js'
 import { isPackedAsInteger } from './json-forms.js'
-import { valueBytes } from './value-bytes.js'
 
 /** Cache for the names of object fields. Other texts are too varied to be cached. */
 const names = new TextCache()
@@ -15,15 +14,19 @@ const TIMESTAMP = 0xff
 /** Largest time of a Date, in ms before or after 1970. */
 const DATE_MS_MAX = 8.64e15
 
+/** `Uint8Array`, or a subclass. */
+type BytesClass = new (buffer: ArrayBufferLike, start: number, length: number) => Uint8Array
+
 /**
  * Decodes a value from msgpack and checks it at the same time. Maps become plain objects, in which `__proto__` is a
  * field like any other. Timestamps become dates, and integers beyond 2^53 become a bigint.
- * Binary parts are {@link valueBytes}: views of `bytes`, or copies if a view would keep a much larger buffer in memory.
+ * Binary parts are views of `bytes`, or copies if a view would keep a much larger buffer in memory.
  *
+ * @param Bytes  the class of the binary parts
  * @throws GomqError BAD_RECORD  the bytes are not a valid msgpack value, or exceed the limits of `packValue`
  */
-export function unpackValue(bytes: Uint8Array): unknown {
-  const reader = new ValueReader(bytes)
+export function unpackValue(bytes: Uint8Array, Bytes: BytesClass = Uint8Array): unknown {
+  const reader = new ValueReader(bytes, Bytes)
   const value = reader.read(0)
   reader.expectEnd()
   return value
@@ -46,7 +49,7 @@ export interface ValueVisitor {
  * @throws GomqError BAD_RECORD
  */
 export function visitValue(bytes: Uint8Array, visitor: ValueVisitor): Iterable<void> {
-  return new ValueReader(bytes).visit(visitor)
+  return new ValueReader(bytes, Uint8Array).visit(visitor)
 }
 
 const isArrayTag = (tag: number) => tag >> 4 === 0x9 || tag === 0xdc || tag === 0xdd
@@ -61,12 +64,14 @@ const doubleView = new DataView(doubleBytes.buffer)
 
 class ValueReader {
   readonly #bytes: Uint8Array
+  readonly #Bytes: BytesClass
   readonly #end: number
   #view: DataView | undefined
   #at = 0
   #elements = 0
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, Bytes: BytesClass) {
+    this.#Bytes = Bytes
     this.#bytes = bytes
     this.#end = bytes.byteLength
   }
@@ -227,7 +232,7 @@ class ValueReader {
 
   #binary(length: number): Uint8Array {
     const start = this.#skip(length)
-    return keptBytes(valueBytes(this.#bytes, start, length))
+    return keptBytes(new this.#Bytes(this.#bytes.buffer, this.#bytes.byteOffset + start, length))
   }
 
   #extension(length: number): Date {

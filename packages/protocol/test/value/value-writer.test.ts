@@ -27,7 +27,7 @@ const anyValue = fc.anything({
     fc.maxSafeInteger(),
     fc.oneof(fc.bigInt(-9n, 9n), fc.bigInt(0n, 2n ** 65n)),
     fc.date(),
-    fc.uint8Array().map((bytes) => Buffer.from(bytes)),
+    fc.uint8Array(),
     fc.constantFrom(null, undefined, true, '\ud800', Symbol(), () => {}),
     fc.constantFrom(new Row(), new Cursor(), new URL('a:b'), new Error(), new ArrayBuffer(1), /a/, { toJSON: () => 1 }),
   ],
@@ -66,11 +66,4 @@ test.for([
 
 test('an instance without methods, and a field that is undefined, count as plain data', () => {
   expect(unchanged({ row: new Row(), next: undefined })).toStrictEqual({ row: { id: 7 } })
-})
-
-test('bytes arrive as a Buffer, also where they are copied out of a large one', () => {
-  for (const padding of ['', 'x'.repeat(100_000)]) {
-    const [bytes] = unpackValue(packValue([Uint8Array.of(37, 80, 68, 70), padding])) as [Buffer]
-    expect(bytes.toString('base64')).toBe('JVBERg==')
-  }
 })

@@ -13,6 +13,7 @@ import { endsOf, type JobEnd, packedResultOf, packProgress } from '../jobs/job-r
 import * as internal from '../member-keys.js'
 import { checkExtraOptions, checkIfOptions } from '../options/extra-options.js'
 import { checkOptions, flag, optionRules, refuse, unchecked } from '../options/option-rules.js'
+import { type Duration, millisecondsOf } from '../options/temporal.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
@@ -36,7 +37,7 @@ export interface NackOptions {
    * Milliseconds until the next attempt, from 0 up to 366 days; fractions are rounded up. By default the group's
    * `retry` setting decides.
    */
-  readonly delayMs?: number
+  readonly delayMs?: Duration
   /** Why the attempt failed. Shown by `gomqctl groups`, and kept in the dead letter if this was the last attempt. */
   readonly reason?: string | Error
 }
@@ -233,7 +234,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** @ignore  As a callback it gets an argument that is no options. There the compiler takes `any` for `None`. */
-  postpone<None extends never = never>(ms: number, ignored?: None): Promise<void>
+  postpone<None extends never = never>(ms: Duration, ignored?: None): Promise<void>
   /**
    * Postpones the message: `ms` milliseconds after this call the group delivers it again, to any consumer. The attempt
    * does not count. Fractions are rounded up. A pause begins at once, and not at the handler's end. For one of two
@@ -244,10 +245,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError MESSAGE_REASSIGNED   see {@link ack}
    * @throws GomqError INVALID_ARGUMENT     `ms` is not a number from 0 up to 366 days, or the group has no tenants
    */
-  postpone<_None extends never = never>(ms: number, options?: PostponeOptions): Promise<void>
-  postpone(ms: number, options: PostponeOptions = {}): Promise<void> {
+  postpone<_None extends never = never>(ms: Duration, options?: PostponeOptions): Promise<void>
+  postpone(ms: Duration, options: PostponeOptions = {}): Promise<void> {
     return unlessRefused(this.#attempt, () => {
-      const delayMs = wholeDelay(ms)
+      const delayMs = wholeDelay(millisecondsOf('the delay', ms))
       const { wholeTenant, wholeGroup } = checkOptions(options, POSTPONE_RULES)
       const { tenantsBy } = this.#attempt.traits
       if (!wholeTenant && !wholeGroup) return this.#attempt.requeue({ kind: 'postponed', delayMs })
@@ -269,8 +270,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
    * @throws GomqError INVALID_ARGUMENT    `ms` is not above 0
    */
-  extend(ms?: number): Promise<void> {
-    return silent(this.#attempt.extend(ms))
+  extend(ms?: Duration): Promise<void> {
+    return silent(this.#attempt.extend(millisecondsOf('the time', ms)))
   }
 
   /** A getter, because a field would show when the message is printed. @internal */

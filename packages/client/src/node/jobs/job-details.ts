@@ -16,7 +16,8 @@ import {
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
-import { decodeJson, decodeValue, isJson } from '../../session/value-codec.js'
+import { decodeJson, isJson } from '../../session/value-codec.js'
+import { decodeValue } from '../typed/arriving-value.js'
 import { unpacked } from './job-results.js'
 
 /** All that the broker knows of a job. `job.get()` and the lists of jobs return it. */

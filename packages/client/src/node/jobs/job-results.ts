@@ -8,9 +8,9 @@ import {
   packResult,
   packValue,
   queueOf,
-  unpackValue,
 } from '@gomq/protocol'
 import { warnOnce } from '../options/option-rules.js'
+import { unpackWithBuffers } from '../typed/arriving-value.js'
 
 /** How one of the jobs in `after` has ended. `message.results()` yields it. */
 export interface JobEnd<Result = unknown> {
@@ -64,7 +64,7 @@ export function packProgress(progress: unknown): Uint8Array | undefined {
 
 /** Decodes a result or progress; undefined if there is none. */
 export function unpacked(bytes: Uint8Array | null): unknown {
-  return bytes === null ? undefined : unpackValue(bytes)
+  return bytes === null ? undefined : unpackWithBuffers(bytes)
 }
 
 /** The result of a job that has ended. @throws GomqError  why there is none */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { GomqError, pathText } from '@gomq/protocol'
-import { asArriving } from '../../session/value-codec.js'
+import { asArriving } from '../typed/arriving-value.js'
 import type { SchemaResult, StandardSchema } from '../typed/standard-schema.js'
 import { InvalidValueError } from '../typed/typed-message.js'
 import { familyOf, PayloadMerge } from './payload-merge.js'

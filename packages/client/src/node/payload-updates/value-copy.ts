@@ -1,4 +1,5 @@
-import { packValue, unpackValue, VALUE_DEPTH_MAX } from '@gomq/protocol'
+import { packValue, VALUE_DEPTH_MAX } from '@gomq/protocol'
+import { unpackWithBuffers } from '../typed/arriving-value.js'
 import { isObject, typeOf } from './payload-parts.js'
 
 /**
@@ -47,7 +48,7 @@ export class ValueCopy {
         return new Map(Array.from(value as Map<unknown, unknown>, ([key, item]) => [key, this.#copy(item, depth)]))
       default:
         // In a list, because some instances are refused only as a whole value.
-        return (unpackValue(packValue([value], { allowsLoss: true })) as unknown[])[0]
+        return (unpackWithBuffers(packValue([value], { allowsLoss: true })) as unknown[])[0]
     }
   }
 }
@@ -60,7 +61,7 @@ export function isPublishedByField(value: object): boolean {
 
 /** A value as it comes off the wire. Top-level fields that cannot be published are left out. */
 export function snapshotOf(value: unknown): unknown {
-  return asFarAsPossible(value, (part) => unpackValue(packValue(part, { allowsLoss: true })))
+  return asFarAsPossible(value, (part) => unpackWithBuffers(packValue(part, { allowsLoss: true })))
 }
 
 /** Converts the whole value, or else those of its fields for which `convert` does not throw. */

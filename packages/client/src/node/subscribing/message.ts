@@ -15,10 +15,11 @@ import {
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { AckGroup } from '../../session/subscribing/ack-group.js'
-import { decodeAsText, decodeJson, decodeValue, isJson } from '../../session/value-codec.js'
+import { decodeAsText, decodeJson, isJson } from '../../session/value-codec.js'
 import * as internal from '../member-keys.js'
 import { checkOptions, optionRules, type RulesOf } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
+import { decodeValue } from '../typed/arriving-value.js'
 import { recogniseCopies } from './recognise-copies.js'
 
 /** Options of `message.reply`. */

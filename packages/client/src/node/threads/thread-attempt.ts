@@ -14,6 +14,7 @@ import { WatchedCall } from '../groups/watched-call.js'
 import type { ChildJob } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
 import { silent } from '../subscribing/silent.js'
+import { restoreBuffers } from '../typed/arriving-value.js'
 import { type MessageMethod, plainError, type WorkOrder, withOwnBuffer } from './thread-messages.js'
 
 /** How a {@link ThreadAttempt} reaches the main thread. */
@@ -144,8 +145,10 @@ export class ThreadAttempt implements AttemptCalls {
     this.#checkpoint = checkpoint
   }
 
-  saveValue(update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
-    return this.#main.call('saveWith', update)
+  async saveValue(update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
+    const checked: { readonly value: unknown } | undefined = await this.#main.call('saveWith', update)
+    restoreBuffers(checked)
+    return checked
   }
 
   /** Only the main thread has a schema. */

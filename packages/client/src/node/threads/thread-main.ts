@@ -8,6 +8,7 @@ import { handlerThread } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
 import { messageClassOf, QueueJob } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
+import { restoreBuffers } from '../typed/arriving-value.js'
 import { TypedGroupMessage } from '../typed/typed-message.js'
 import { SharedProgress } from './shared-progress.js'
 import { ThreadAttempt } from './thread-attempt.js'
@@ -86,6 +87,7 @@ async function load(): Promise<Handler> {
 }
 
 async function run(handler: Handler, work: Work, { traceHeaders, checked, running }: WorkOrder): Promise<void> {
+  restoreBuffers(checked)
   const { id, attempt, message } = work
   const given =
     checked === undefined

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
-import { asArriving } from '../../session/value-codec.js'
 import { warnOfMisfit } from '../options/option-rules.js'
 import { silent } from '../subscribing/silent.js'
+import { asArriving } from './arriving-value.js'
 import { issuesText, type SchemaIssue, type StandardSchema } from './standard-schema.js'
 import { InvalidValueError } from './typed-message.js'
 

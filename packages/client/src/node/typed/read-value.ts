@@ -1,7 +1,8 @@
-import { CONTENT_TYPE_HEADER, isOfQueue, MSGPACK_CONTENT_TYPE, valueBytes } from '@gomq/protocol'
+import { CONTENT_TYPE_HEADER, isOfQueue, MSGPACK_CONTENT_TYPE } from '@gomq/protocol'
 import { decodeJson } from '../../session/value-codec.js'
 import type { Message } from '../subscribing/message.js'
 import { messageOf } from '../thrown-value.js'
+import { bufferOf } from './arriving-value.js'
 import { isCoerced } from './coercion.js'
 import type { SchemaResult, StandardSchema } from './standard-schema.js'
 
@@ -31,7 +32,7 @@ export async function readValue<T>(
   let value: unknown
   let first: Reading<T> | undefined
   try {
-    value = form === 'json' ? jsonOf(message) : form === 'bytes' ? valueBytes(message.bytes) : message[form ?? 'value']
+    value = form === 'json' ? jsonOf(message) : form === 'bytes' ? bufferOf(message.bytes) : message[form ?? 'value']
   } catch (cause) {
     first = { issues: [], cause }
   }

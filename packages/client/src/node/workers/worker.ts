@@ -28,6 +28,7 @@ import {
   type RulesOf,
   refuse,
 } from '../options/option-rules.js'
+import type { Duration } from '../options/temporal.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { HandlerThreads } from '../threads/handler-threads.js'
 import { atMost } from '../timer.js'
@@ -58,7 +59,7 @@ export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
    * the attempt fails when the handler has ended. A handler that ignores its signal is abandoned after five seconds, or
    * after ten times this limit if that is less.
    */
-  readonly timeoutMs?: number
+  readonly timeoutMs?: Duration
   /**
    * Closes the worker, and aborts `message.signal` for the running handlers. The worker waits for them, and what they
    * do still counts. After the group's `ackTimeoutMs` it gives their messages to other workers, unless a handler has

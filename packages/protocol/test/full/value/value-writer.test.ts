@@ -75,7 +75,7 @@ describe('a value is the same after encoding and decoding', () => {
     ['a small bigint, as a number', [7n, -7n], [7, -7]],
     ['dates of any year', [new Date(-1), new Date(8.64e15), new Date(-8.64e15), new Date(1e12 + 7)], undefined],
     ['dates beyond 2106 and 2514', [new Date('2106-02-07T06:28:16Z'), new Date('2514-05-30T01:53:04.001Z')], undefined],
-    ['empty ones', ['', [], {}, Buffer.of()], undefined],
+    ['empty ones', ['', [], {}, new Uint8Array()], undefined],
     ['fields without undefined', { a: undefined, b: { c: undefined, d: 1 } }, { b: { d: 1 } }],
     ['more than 15 fields, some undefined', { ...[...'abcdefghijklmnopqrstuvwxyz'], 3: undefined }, undefined],
     ['what is shared twice', ((a) => [a, a])({ x: 1 }), [{ x: 1 }, { x: 1 }]],
@@ -109,7 +109,7 @@ describe('a value is the same after encoding and decoding', () => {
     const views = [new DataView(buffer, 1, 2), new Uint8Array(buffer, 3), new Uint8ClampedArray([255, 0])]
     const value = [Buffer.from('ab'), buffer, shared, ...views]
     const bytes = [[97, 98], [1, 2, 3, 4], [0, 0], [2, 3], [4], [255, 0]].map((each) => new Uint8Array(each))
-    expect(returned(value)).toEqual(bytes.map((each) => Buffer.from(each)))
+    expect(returned(value)).toEqual(bytes)
     expect(value.map(bytesOf).map((each) => new Uint8Array(each!))).toEqual(bytes)
     expect([bytesOf('x'), bytesOf({}), bytesOf(new Int8Array(1)), bytesOf(null)]).toEqual(Array(4).fill(undefined))
   })
@@ -281,8 +281,7 @@ describe('a decoded value', () => {
 function expected(value: unknown): unknown {
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : value
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? null : value
-  if (value instanceof Uint8Array) return Buffer.from(value)
-  if (typeof value !== 'object' || value === null) return value
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
   if (Array.isArray(value)) return value.map((each) => (each === undefined ? null : expected(each)))
   const object: Record<string, unknown> = Object.create(null) as Record<string, unknown>
   for (const [name, each] of Object.entries(value)) if (each !== undefined) object[name] = expected(each)

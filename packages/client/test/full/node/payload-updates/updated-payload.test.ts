@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { updatedPayloadOf } from '../../../../src/node/payload-updates/updated-payload.js'
 import { objectsIn, ValueHistory } from '../../../../src/node/payload-updates/value-history.js'
+import { asArriving } from '../../../../src/node/typed/arriving-value.js'
 import type { StandardSchema } from '../../../../src/node/typed/standard-schema.js'
-import { asArriving } from '../../../../src/session/value-codec.js'
 
 const toCents = (euros: number) => euros * 100
 const cents = z.number().transform(toCents)
