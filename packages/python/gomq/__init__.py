@@ -24,7 +24,7 @@ from ._task import Task
 from ._tenants import Tenant, TenantChange
 from ._work import WorkOptions, work
 
-__version__ = '0.2.0'
+__version__ = '0.3.0'
 
 __all__ = [
     'AsyncClient',

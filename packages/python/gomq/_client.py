@@ -24,7 +24,6 @@ from ._options import (
     running_job,
     with_python_names,
 )
-from ._settings import check_settings
 from ._task import Declared, Decorator, DecoratorWithJob, declare
 from ._tenants import Tenant, TenantChange, change_fields, tenant_of
 from ._transport import Transport, is_busy, log
@@ -244,10 +243,10 @@ class Queue:
         answer = self._enqueue('jobs/add-all', request, deadline)
         return [self._handle_of(added) for added in answer['jobs']]
 
-    def _schedule(self, request: object) -> None:
+    def _schedule(self, schedule: Mapping[str, object]) -> None:
+        request = {**schedule, 'settings': self._settings} if self._settings else schedule
         if warning := self._store('PUT', 'schedules', request).get('warning'):
             log.warning('%s', with_python_names(warning))
-        check_settings(self._transport, self.name, self._settings)
 
     def _enqueue(self, path: str, request: object, deadline: float) -> Any:
         return self._transport.request(

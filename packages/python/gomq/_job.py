@@ -160,7 +160,7 @@ class BaseJob(Generic[_Done, _Value]):
             after: Jobs that exist already, or their ids.
             checkpoint: What the next run gets; by default the last checkpoint.
             on_child_failure: What the job does if a child is dead or cancelled; 'fail' by default.
-            exclusive: Whether the job keeps its key and its `unique` name meanwhile. A job with either must say.
+            exclusive: Whether the job keeps its key and its `unique` name meanwhile. A job with a key must say.
         """
         new = list(children)
         if not all(isinstance(job, NewJob) for job in new):

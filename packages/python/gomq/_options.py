@@ -122,7 +122,9 @@ def new_job(queue: str, value: object, options: Mapping[str, Any]) -> NewJob:
     return NewJob(queue, fields, payload_snapshot(value))
 
 
-def new_schedule(queue: str, name: str, when: ScheduleTimes, value: object, options: Mapping[str, Any]) -> object:
+def new_schedule(
+    queue: str, name: str, when: ScheduleTimes, value: object, options: Mapping[str, Any]
+) -> Mapping[str, object]:
     """The request for a schedule. Raises TypeError or InvalidValueError."""
     if not isinstance(when, Mapping):
         raise TypeError(f"the times are {when!r}; give a dict, such as {{'cron': '0 2 * * *'}}")

@@ -91,6 +91,15 @@ class ProducerTest(unittest.TestCase):
         self.assertRaisesRegex(TypeError, 'cannot give its jobs unique', queue.schedule, 'other', when, unique='a')
         self.assertEqual([queue.remove_schedule('nightly'), queue.remove_schedule('nightly')], [True, False])
 
+    def test_the_jobs_of_a_schedule_get_the_settings_of_its_producer(self):
+        queue = new_queue(max_attempts=1, in_work_max=3)
+        queue.schedule('nightly', {'cron': '0 2 * * *'})
+        request = queue._transport.request
+        request('POST', 'schedules/run', encode({'name': f'{queue.name}#nightly'}))
+        [job] = request('GET', 'jobs/list', {'queue': queue.name})['items']
+        [stored] = request('GET', 'groups', {'name': f'$queues/{queue.name}'})['items']
+        self.assertEqual([job['maxAttempts'], stored['maxAttempts'], stored['inWorkMax']], [1, 10, 3])
+
     def test_an_outdated_schedule_causes_a_warning(self):
         queue = new_queue()
         queue.schedule('hourly', {'every_ms': 3_600_000, 'version': 2})

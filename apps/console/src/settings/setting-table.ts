@@ -33,7 +33,7 @@ const SETTINGS: Settings = {
   },
   rate: {
     title: 'Rate',
-    hint: 'By default, starts are spread evenly over a period of up to an hour, and a longer limit can be used at once. With a cost per job, the limit counts cost.',
+    hint: 'By default, starts are spread evenly, but a number of jobs for more than an hour can be used at once. With a cost per job, the limit counts cost.',
     read: (fields, { rate }) => readRate(fields, 'Rate', 'rate', rate),
   },
   ratePerSec: {
@@ -131,12 +131,9 @@ export function readRate(fields: Fields, name: string, path: string, stored: Rat
   fields.at(`${path}.burst`)
   // The field of a quota that may be used at once is empty, so that its burst follows its count.
   const isWhole = stored != null && isQuota(stored) && stored.burst === stored.count
-  const burst = fields.count(
-    `${name} burst`,
-    isWhole ? undefined : stored?.burst,
-    unit,
-    isWhole ? 'the whole limit' : 'default',
-  )
+  const burst = isWhole
+    ? (fields.count(`${name} burst`, undefined, unit, 'the whole limit') ?? count)
+    : fields.count(`${name} burst`, stored?.burst, unit, 'default')
   return {
     count,
     perMs,

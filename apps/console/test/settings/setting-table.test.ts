@@ -37,9 +37,9 @@ test.each<[string, string, Record<string, string>, unknown]>([
 })
 
 test.for([
-  [{ 'Rate limit': '2000' }, undefined],
+  [{ 'Rate limit': '2000' }, 2000],
   [{ 'Rate limit': '2000', 'Rate burst': '500' }, 500],
-] as const)("a quota's burst is left to its default unless it is typed: %j", ([typed, burst]) => {
+] as const)("a budget's burst follows its count unless it is typed: %j", ([typed, burst]) => {
   const budget = { count: 1000, perMs: 86_400_000, burst: 1000, costPerJob: 250 }
   const group = { name: '$queues/q', rate: budget } as GroupInfo
   expect(settingsOf(group)['rate']!.read(new Fields(typed), group)).toEqual({ ...budget, count: 2000, burst })

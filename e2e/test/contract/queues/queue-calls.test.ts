@@ -7,10 +7,10 @@ const DAY_MS = 86_400_000
 
 test('set makes or changes a queue, and a later worker of the same object keeps the change', async () => {
   const { mq } = await queueWorld()
-  const queue = mq.queue('q', { maxAttempts: 7, inWorkMax: 1 })
+  const queue = mq.queue('q', { ackTimeoutMs: 7_000, inWorkMax: 1 })
   await queue.set({ inWorkMax: 2 })
   const settings = () => admin(mq).groups.get('$queues/q')
-  expect(await settings()).toMatchObject({ maxAttempts: 7, inWorkMax: 2 })
+  expect(await settings()).toMatchObject({ ackTimeoutMs: 7_000, inWorkMax: 2 })
   queue.work(() => undefined)
   await (await queue.add(1)).result()
   await queue.set({ tenants: { inWorkMax: 3 } })

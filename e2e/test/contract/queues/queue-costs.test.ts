@@ -21,7 +21,7 @@ test.for([
     const { wait } = await admin(mq).jobs.get(next.id)
     expect(wait).toMatchObject({
       ...{ reason: 'rate', rate, used: 25_000, text: `the budget of ${owner} (25,000 of 1,000 used)` },
-      advice: `Wait, or raise the budget: gomqctl ${set} --rate N/1d@10`,
+      advice: `Wait, or raise the budget: gomqctl ${set} --rate N/1d+N@10`,
     })
     expect(Math.round((wait!.until! - wait!.since) / DAY_MS)).toBe(1)
     broker.moveClock(DAY_MS)
@@ -110,7 +110,7 @@ test('the advice keeps a budget, for tenants that are not named and for one that
   const waitsOf = async (name: string) =>
     (await allOf(admin(mq).jobs.queues())).find((each) => each.name === name)!.waits
   const many = mq.queue('many', { tenants: { rate } })
-  const spread = mq.queue('spread', { tenants: true, rate: { count: 1_000, perMs: DAY_MS, burst: 10, costPerJob: 10 } })
+  const spread = mq.queue('spread', { tenants: true, rate: { count: 1_000, perMs: DAY_MS, costPerJob: 10 } })
   const tenants = [...'abcdefg'].map((tenant) => ({ value: 1, tenant }))
   for (const [queue, jobs, cost] of [
     [many, tenants, 2_000],
@@ -122,7 +122,7 @@ test('the advice keeps a budget, for tenants that are not named and for one that
   }
   expect((await waitsOf('many'))!.find(({ others }) => others)).toMatchObject({
     text: 'the budget of other tenants',
-    advice: expect.stringContaining('TENANT --rate N/1d@10'),
+    advice: expect.stringContaining('TENANT --rate N/1d+N@10'),
   })
   const [wait] = (await waitsOf('spread'))!
   expect(wait).toMatchObject({

@@ -43,9 +43,9 @@ test('queues set says what it creates and drops', async () => {
   expect(await said('queues set calls --tenants rate=10/1d')).toContain('created the new queue calls\n')
   expect(await said('queues set call --in-work-max 2')).toContain('created the new queue call; did you mean calls?')
   expect(await said('queues set calls --tenants in-work-max=2 --quiet')).toContain('rate=10/1d is dropped')
-  await said('queues set costs --tenants rate=900/1d@5 --rate 900/1d+9@5')
-  expect(await said('queues set costs --rate 2000/1d')).toContain('rate: 900/1d+9@5 -> 2000/1d@5\n')
-  expect(await said('queues set costs --rate 2000/1d@0')).toContain('rate: 2000/1d@5 -> 2000/1d\n')
+  await said('queues set costs --tenants rate=900/1d@5 --rate 900/1d+900@5')
+  expect(await said('queues set costs --rate 2000/1d')).toContain('rate: 900/1d+900@5 -> 2000/1d+2000@5\n')
+  expect(await said('queues set costs --rate 2000/1d@0')).toContain('rate: 2000/1d+2000@5 -> 2000/1d\n')
   expect(await said('queues set-tenant costs acme --rate 2000/1d')).toContain('@5')
 })
 

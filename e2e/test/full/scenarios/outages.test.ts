@@ -36,7 +36,7 @@ const DAY_MS = 86_400_000
 /** By queue: its rate, whether a refusal pauses the whole queue, and the calls that the rate allows at first. */
 const QUEUES = {
   'hourly-cost': [{ count: 500, perMs: 3_600_000, costPerJob: 250 }, true, 1],
-  'spread-quota': [{ count: 2500, perMs: DAY_MS, burst: 250, costPerJob: 250 }, true, 1],
+  'spread-quota': [{ count: 2500, perMs: DAY_MS, costPerJob: 250 }, true, 1],
   'quota-of-jobs': [{ count: 10, perMs: DAY_MS, burst: 10 }, true, 10],
   budget: [{ count: 2500, perMs: DAY_MS, burst: 2500, costPerJob: 250 }, false, 10],
 } as const

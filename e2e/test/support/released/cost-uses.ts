@@ -14,7 +14,7 @@ const BACKLOG = 5
 const LIMITED = {
   used: [{ rate: BUDGET }, 700, 3],
   overdrawn: [{ rate: BUDGET }, 2500, 0],
-  spread: [{ rate: { count: 1000, perMs: BUDGET.perMs, burst: 100, costPerJob: 100 } }, 500, 0],
+  spread: [{ rate: { count: 1000, perMs: BUDGET.perMs, costPerJob: 100 } }, 500, 0],
   hourly: [{ rate: { count: 1e6, perMs: HOUR_MS, burst: 300, costPerJob: 100 } }, 2e6, 0],
   'each tenant': [{ tenants: { rate: BUDGET } }, 800, 2],
   'one tenant': [{ tenants: true }, 900, 1],
@@ -55,11 +55,7 @@ export async function leaveCosts(
 export async function expectCosts(broker: HostedBroker, left: LeftCosts): Promise<void> {
   await using mq = await today(broker.url)
   expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
-  // A quota that was stored without a burst stays spread.
-  const rates = JSON.parse(JSON.stringify(left.rates), (_, each) =>
-    each?.perMs > HOUR_MS ? { burst: each.costPerJob, ...each } : each,
-  )
-  for (const half of HALVES) expect(rates).toMatchObject(await ratesOf(broker, mq, half))
+  for (const half of HALVES) expect(left.rates).toMatchObject(await ratesOf(broker, mq, half))
   const queues = HALVES.flatMap((half) =>
     Object.entries(LIMITED).map(([name, [settings, , starts]]) => ({
       queue: mq.queue(`${half}/${name}`, settings),

@@ -4,12 +4,12 @@ import { countText } from './count-text.js'
 
 /**
  * A rate as people write it: `30/1m`, `100/1h+20` with a burst of 20, `200000/1m@250` with a `costPerJob` of 250, or
- * `none`. The default burst of a quota is left out.
+ * `none`. The default burst of a quota of jobs is left out.
  */
 export function rateText(rate: Rate | false | undefined): string {
   if (!rate) return 'none'
   const { count, perMs, burst, costPerJob } = rate
-  const hasBurst = burst && !(burst === count && isQuota(rate))
+  const hasBurst = burst && !(burst === count && isQuota(rate) && !costPerJob)
   return `${count}/${durationText(perMs)}${hasBurst ? `+${burst}` : ''}${costPerJob ? `@${costPerJob}` : ''}`
 }
 

@@ -11,7 +11,8 @@ test('rates and tenants are read as people write them', () => {
     'none',
     'key',
     'topic-level=2,in-work-max=5,rate=30/1m',
-    'key,rate=9000/1d+25@25',
+    'key,rate=9000/1d+9000@25',
+    'key,rate=9/1d+1',
     'key,rate=9/1h+9',
   ])
     expect(tenantsText(parseTenants(text))).toBe(text)

@@ -1,7 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 
-/** The minor version of the first broker that has all `CURRENT_FEATURES`, and makes no change in any dry run. */
-const MINOR_MIN = 13
+/** The minor version of the first broker that reads all fields of this client's packets. */
+const MINOR_MIN = 14
 
 /** Whether a broker of this version is older than this client needs. A text that is not a version is not. */
 export function isOldVersion(version: string): boolean {

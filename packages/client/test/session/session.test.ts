@@ -175,7 +175,7 @@ describe('a session', () => {
       {
         code: 'UNSUPPORTED_VERSION',
         retriable: false,
-        message: 'the broker has version 0.12.0, and this client needs 0.13.0 or newer; upgrade the brokers first',
+        message: 'the broker has version 0.12.0, and this client needs 0.14.0 or newer; upgrade the brokers first',
       },
     ])
     expect([pair.take(), pair.connected]).toMatchObject([[{ type: PacketType.DISCONNECT }], Number(isReconnect)])

@@ -21,9 +21,9 @@ export interface Rate {
   /** 1 to 2,678,400,000, which is 31 days. */
   readonly perMs: number
   /**
-   * How much of `count` may be used at once. By default all of it if `perMs` is above an hour, and otherwise
-   * deliveries are spread evenly. What is not used is saved up for the next burst. A restart or a new leader still
-   * counts the deliveries before it. With a `perMs` up to an hour it has none saved.
+   * How much of `count` may be used at once. By default all of it if `perMs` is above an hour and no `costPerJob` is
+   * given; otherwise deliveries are spread evenly. What is not used is saved up for the next burst. A restart or a new
+   * leader still counts the deliveries before it. With a `perMs` up to an hour it has none saved.
    */
   readonly burst?: number | undefined
   /**
@@ -42,7 +42,8 @@ interface WithRates {
 
 /** Whether a rate is a _quota_: its period is longer than an hour. */
 export function isQuota({ perMs }: Pick<Rate, 'perMs'>): boolean {
-  return perMs > HOUR_MS
+  // The rate may not have been checked yet.
+  return typeof perMs === 'number' && perMs > HOUR_MS
 }
 
 /** Whether a rate is a _budget_: a quota of cost that may be used at once. */
@@ -70,14 +71,21 @@ export function withCost<R extends WithRates['rate']>(rate: R, inherited: number
   return (costPerJob === 0 ? rest : { ...rest, costPerJob }) as R
 }
 
-/** Like {@link withCost}. A quota may be used at once unless it has a burst. */
+/**
+ * Like {@link withCost}. A quota may be used at once unless it gives a burst or a `costPerJob`. The latter would make it
+ * a budget, which gives prepayments back, and so does not bound the calls that a provider refuses.
+ */
 export function inheriting(rate: Rate, replaced: Rate | undefined): Rate {
-  return withCost(isQuota(rate) ? { ...rate, burst: rate.burst ?? rate.count } : rate, replaced?.costPerJob)
+  return withCost(withBurst(rate, rate.count), replaced?.costPerJob)
 }
 
-/** A rate from the log. Releases before 0.14.0 stored a quota without a burst, and spread it evenly. */
+/** A rate from the log. Releases before 0.14.0 stored a quota of jobs without a burst, and spread it evenly. */
 export function storedRate<R extends Rate | false>(rate: R): R {
-  return rate && isQuota(rate) ? { ...rate, burst: rate.burst ?? rate.costPerJob ?? 1 } : rate
+  return rate && (withBurst(rate, 1) as R)
+}
+
+function withBurst(rate: Rate, byDefault: number): Rate {
+  return isQuota(rate) && !rate.costPerJob ? { ...rate, burst: rate.burst ?? byDefault } : rate
 }
 
 /** Settings from the log, with {@link storedRate} for each rate. */

@@ -15,7 +15,8 @@ const withRates = (rate: Rate) => ({ rate, tenants: { by: { topicLevel: 4 }, rat
 test.for<[Partial<Rate>, Partial<Rate>, number | undefined]>([
   [{}, {}, 2000],
   [{}, { burst: 500 }, 500],
-  [{}, { costPerJob: 100 }, 2000],
+  [{}, { costPerJob: 100 }, undefined],
+  [{}, { costPerJob: 0 }, 2000],
   [{}, { perMs: 60_000 }, undefined],
   [{}, { perMs: 3_600_000 }, undefined],
   [{ burst: 500 }, {}, 2000],
@@ -29,7 +30,7 @@ test.for<[Partial<Rate>, Partial<Rate>, number | undefined]>([
 
 test.for<[Partial<Rate>, number | undefined]>([
   [{}, 1],
-  [{ costPerJob: 250 }, 250],
+  [{ costPerJob: 250 }, undefined],
   [{ burst: 7 }, 7],
   [{ perMs: 3_600_000 }, undefined],
 ])('a stored quota with %j is spread as before, also after another change: its burst is %s', ([more, burst]) => {

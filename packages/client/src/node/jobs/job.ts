@@ -237,7 +237,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    *
    * @throws GomqError JOB_DEAD       the last attempt has failed. `cause` has the handler's message and `code`
    * @throws GomqError JOB_CANCELLED  the job was cancelled or removed; the message says why
-   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT, DISK_FULL  a release before 0.13.0 has dropped the result
+   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT, DISK_FULL  the job is done, but its result was not stored
    * @throws GomqError NO_SUCH_JOB    the group has no such job, or no longer keeps it
    * @throws GomqError TIMEOUT, ABORTED, CLOSED  the wait has ended; the job goes on
    */
