@@ -36,5 +36,8 @@ export const STANDARD_FEATURES: readonly string[] = [
   'long-deliveries',
 ]
 
-/** The features that a broker grants. A broker and a native client each refuse a peer that lacks one. */
-export const CURRENT_FEATURES: readonly string[] = [...STANDARD_FEATURES, 'subcodes']
+/** The features of the previous release. A broker refuses a native client that lacks one. */
+export const PREVIOUS_FEATURES: readonly string[] = [...STANDARD_FEATURES, 'subcodes']
+
+/** The features that a broker grants. A native client refuses a broker that lacks one. */
+export const CURRENT_FEATURES: readonly string[] = [...PREVIOUS_FEATURES, 'early-pauses']

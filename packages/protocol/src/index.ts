@@ -116,7 +116,7 @@ export {
   type ReadableLevel,
   releaseOfLevel,
 } from './feature-level.js'
-export { CURRENT_FEATURES, STANDARD_FEATURES } from './features.js'
+export { CURRENT_FEATURES, PREVIOUS_FEATURES, STANDARD_FEATURES } from './features.js'
 export {
   type AttemptLimits,
   bearsNoInterruption,

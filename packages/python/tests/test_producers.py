@@ -94,10 +94,9 @@ class ProducerTest(unittest.TestCase):
     def test_the_jobs_of_a_schedule_get_the_settings_of_its_producer(self):
         queue = new_queue(max_attempts=1, in_work_max=3)
         queue.schedule('nightly', {'cron': '0 2 * * *'})
-        request = queue._transport.request
-        request('POST', 'schedules/run', encode({'name': f'{queue.name}#nightly'}))
-        [job] = request('GET', 'jobs/list', {'queue': queue.name})['items']
-        [stored] = request('GET', 'groups', {'name': f'$queues/{queue.name}'})['items']
+        call('POST', 'schedules/run', {'name': f'{queue.name}#nightly'})
+        [job] = call('GET', f'jobs/search?queue={queue.name}')['items']
+        [stored] = call('GET', f'groups?name=$queues/{queue.name}')['items']
         self.assertEqual([job['maxAttempts'], stored['maxAttempts'], stored['inWorkMax']], [1, 10, 3])
 
     def test_an_outdated_schedule_causes_a_warning(self):

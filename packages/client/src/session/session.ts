@@ -453,7 +453,7 @@ export class ClientSession {
     // Without this, the broker would publish the client's will.
     this.#send({ type: PacketType.DISCONNECT, code: null, message: '' })
     this.#state = 'closed'
-    this.#outbox.expelled(oldBrokerError('the broker', brokerVersion))
+    this.#outbox.expelled(oldBrokerError('native', 'the broker', brokerVersion))
   }
 
   #handleEstablished(packet: Packet): void {

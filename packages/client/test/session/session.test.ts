@@ -169,13 +169,13 @@ describe('a session', () => {
   test.each([false, true])('is over for good at a broker that lacks a feature (reconnecting: %s)', (isReconnect) => {
     const pair = isReconnect ? connectedPair() : new SessionPair()
     pair.session.publish(message('t', 'x'), new Outcome<never>(), pair.nowMs)
-    pair.reconnect({ brokerVersion: '0.12.0', features: CURRENT_FEATURES.slice(0, -1) })
+    pair.reconnect({ brokerVersion: '0.13.0', features: CURRENT_FEATURES.slice(0, -1) })
     pair.session.flush(pair.nowMs)
     expect(pair.expelled).toMatchObject([
       {
         code: 'UNSUPPORTED_VERSION',
         retriable: false,
-        message: 'the broker has version 0.12.0, and this client needs 0.14.0 or newer; upgrade the brokers first',
+        message: 'the broker has version 0.13.0, and this client needs 0.14.0 or newer; upgrade the brokers first',
       },
     ])
     expect([pair.take(), pair.connected]).toMatchObject([[{ type: PacketType.DISCONNECT }], Number(isReconnect)])

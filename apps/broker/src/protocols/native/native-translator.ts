@@ -1,6 +1,5 @@
 import {
   CONNECT_FRAME_BYTES_MAX,
-  CURRENT_FEATURES,
   decodePacket,
   type ErrorCode,
   encodeUtf8,
@@ -10,6 +9,7 @@ import {
   GomqError,
   type Packet,
   PacketType,
+  PREVIOUS_FEATURES,
   REASON_LENGTH_MAX,
 } from '@gomq/protocol'
 import type { Translator } from '../protocol.js'
@@ -99,7 +99,7 @@ const HTTP_REFUSAL = 'HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\nco
 
 /** @throws GomqError UNSUPPORTED_VERSION  the client lacks a feature that the previous release's client has */
 function checkRelease(features: readonly string[]): void {
-  if (!CURRENT_FEATURES.every((name) => features.includes(name)))
+  if (!PREVIOUS_FEATURES.every((name) => features.includes(name)))
     throw new GomqError(
       'UNSUPPORTED_VERSION',
       'this client is older than 0.13.0, and the broker does not serve it; upgrade the client (gomq, @gomq/client or gomqctl) to 0.13.0 or newer',

@@ -1,4 +1,4 @@
-import { CURRENT_FEATURES, concatBytes, encodeFrame, type Packet, PacketType } from '@gomq/protocol'
+import { concatBytes, encodeFrame, type Packet, PacketType, PREVIOUS_FEATURES } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { NativeTranslator } from '../../../src/protocols/native/native-translator.js'
@@ -20,9 +20,9 @@ test('only a transaction may have the size of a bulk', () => {
 
 test('a client that lacks a feature is told to upgrade', () => {
   const connect = (features: readonly string[]) => read(connectPacket({ features: [...features] }))
-  const withoutSubcodes = CURRENT_FEATURES.filter((name) => name !== 'subcodes')
-  expect(connect([...CURRENT_FEATURES, 'of-a-later-release'])).toBe(PacketType.CONNECT)
-  for (const features of [[], withoutSubcodes, CURRENT_FEATURES.slice(1)])
+  const withoutSubcodes = PREVIOUS_FEATURES.filter((name) => name !== 'subcodes')
+  expect(connect([...PREVIOUS_FEATURES, 'of-a-later-release'])).toBe(PacketType.CONNECT)
+  for (const features of [[], withoutSubcodes, PREVIOUS_FEATURES.slice(1)])
     expect(() => connect(features)).toThrow(
       expect.objectContaining({ code: 'UNSUPPORTED_VERSION', message: expect.stringContaining('upgrade the client') }),
     )

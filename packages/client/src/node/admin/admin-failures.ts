@@ -68,7 +68,7 @@ export class AdminFailures {
 
   /** The error for a broker that is too old. @param version  undefined: it is not known */
   tooOld(version: string | undefined): GomqError {
-    return oldBrokerError(`the broker at ${this.#address.text}`, version)
+    return oldBrokerError('admin', `the broker at ${this.#address.text}`, version)
   }
 
   /** The error for a server that does not speak the native protocol. */

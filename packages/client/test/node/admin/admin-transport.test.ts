@@ -24,7 +24,7 @@ test.for(['0.2.0', '0.12.0'])('a broker of %s gets no call, until it is upgraded
   const refusal = {
     code: 'UNSUPPORTED_VERSION',
     retriable: false,
-    message: expect.stringContaining(`${version}, and this client needs 0.14.0 or newer; upgrade the brokers first`),
+    message: expect.stringContaining(`${version}, and this client needs 0.13.0 or newer; upgrade the brokers first`),
   }
   await expect(transport().call('listQueues', {})).rejects.toMatchObject(refusal)
   await expect(transport().call('purgeGroup', { name: 'g' })).rejects.toMatchObject(refusal)
