@@ -49,28 +49,28 @@ importers:
   apps/broker:
     dependencies:
       '@gomq/api':
-        specifier: 0.2.0
+        specifier: 0.3.0
         version: link:../../packages/api
       '@gomq/cluster':
-        specifier: 0.5.0
+        specifier: 0.5.1
         version: link:../../packages/cluster
       '@gomq/console':
-        specifier: 0.12.0
+        specifier: 0.12.1
         version: link:../console
       '@gomq/engine':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../../packages/engine
       '@gomq/mqtt':
-        specifier: 0.4.0
+        specifier: 0.4.1
         version: link:../../packages/mqtt
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../../packages/protocol
       '@gomq/sqs':
-        specifier: 0.3.0
+        specifier: 0.4.0
         version: link:../../packages/sqs
       '@gomq/storage':
-        specifier: 0.5.0
+        specifier: 0.5.1
         version: link:../../packages/storage
       etcd3:
         specifier: ^1.1.2
@@ -131,10 +131,10 @@ importers:
   apps/console:
     devDependencies:
       '@gomq/api':
-        specifier: ^0.2.0
+        specifier: ^0.3.0
         version: link:../../packages/api
       '@gomq/protocol':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../../packages/protocol
       eventsource-parser:
         specifier: ^4.1.5
@@ -152,19 +152,19 @@ importers:
   apps/gomqctl:
     dependencies:
       '@gomq/api':
-        specifier: 0.2.0
+        specifier: 0.3.0
         version: link:../../packages/api
       '@gomq/client':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../../packages/client
       '@gomq/engine':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../../packages/engine
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../../packages/protocol
       '@gomq/storage':
-        specifier: 0.5.0
+        specifier: 0.5.1
         version: link:../../packages/storage
       cli-progress:
         specifier: ^3.12.0
@@ -186,10 +186,10 @@ importers:
   bench:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../packages/client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -199,7 +199,7 @@ importers:
         specifier: ^3.1197.0
         version: 3.1197.0
       '@gomq/postgres':
-        specifier: ^0.4.0
+        specifier: ^0.4.1
         version: link:../packages/postgres
       '@nats-io/jetstream':
         specifier: ^3.5.0
@@ -241,31 +241,31 @@ importers:
   e2e:
     dependencies:
       '@gomq/api':
-        specifier: ^0.2.0
+        specifier: ^0.3.0
         version: link:../packages/api
       '@gomq/broker':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.5.0
+        specifier: ^0.5.1
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.5.0
+        specifier: ^0.5.1
         version: link:../packages/storage
       '@gomq/test-support':
         specifier: ^0.0.0
         version: link:../tools/test-support
       gomqctl:
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../apps/gomqctl
     devDependencies:
       '@arethetypeswrong/core':
@@ -278,7 +278,7 @@ importers:
         specifier: ^3.1197.0
         version: 3.1197.0
       '@gomq/postgres':
-        specifier: ^0.4.0
+        specifier: ^0.4.1
         version: link:../packages/postgres
       '@hono/node-server':
         specifier: ^2.2.0
@@ -375,10 +375,10 @@ importers:
   examples/nest:
     dependencies:
       '@gomq/client':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../../packages/client
       '@gomq/nestjs':
-        specifier: ^0.4.0
+        specifier: ^0.5.0
         version: link:../../packages/nestjs
       '@nestjs/common':
         specifier: ^12.9.0
@@ -409,7 +409,7 @@ importers:
         version: 7.8.2
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../../apps/broker
       '@nestjs/testing':
         specifier: ^12.9.0
@@ -443,10 +443,10 @@ importers:
   examples/postgres:
     dependencies:
       '@gomq/client':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../../packages/client
       '@gomq/postgres':
-        specifier: ^0.4.0
+        specifier: ^0.4.1
         version: link:../../packages/postgres
       pg:
         specifier: ^8.23.1
@@ -459,7 +459,7 @@ importers:
   packages/api:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../protocol
     devDependencies:
       rolldown:
@@ -469,10 +469,10 @@ importers:
   packages/client:
     dependencies:
       '@gomq/api':
-        specifier: 0.2.0
+        specifier: 0.3.0
         version: link:../api
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -497,7 +497,7 @@ importers:
   packages/cluster:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../protocol
       etcd3:
         specifier: ^1.1.2
@@ -506,7 +506,7 @@ importers:
   packages/engine:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -516,11 +516,11 @@ importers:
   packages/mqtt:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../protocol
     devDependencies:
       '@gomq/engine':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../engine
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -532,10 +532,10 @@ importers:
   packages/nestjs:
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -574,14 +574,14 @@ importers:
   packages/postgres:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../protocol
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -649,16 +649,16 @@ importers:
   packages/sqs:
     dependencies:
       '@gomq/api':
-        specifier: 0.2.0
+        specifier: 0.3.0
         version: link:../api
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../protocol
 
   packages/storage:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.13.0
+        specifier: 0.14.0
         version: link:../protocol
     devDependencies:
       '@aws-sdk/client-s3':
@@ -671,22 +671,22 @@ importers:
   sim:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.5.0
+        specifier: ^0.5.1
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.13.0
+        specifier: ^0.14.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.5.0
+        specifier: ^0.5.1
         version: link:../packages/storage
       commander:
         specifier: ^15.1.0

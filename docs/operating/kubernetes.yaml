@@ -144,7 +144,7 @@ spec:
       terminationGracePeriodSeconds: 330
       containers:
         - name: gomq
-          image: "gomq:0.13.0"
+          image: "gomq:0.14.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -95,7 +95,7 @@ class ProducerTest(unittest.TestCase):
         queue = new_queue(max_attempts=1, in_work_max=3)
         queue.schedule('nightly', {'cron': '0 2 * * *'})
         call('POST', 'schedules/run', {'name': f'{queue.name}#nightly'})
-        [job] = call('GET', f'jobs/search?queue={queue.name}')['items']
+        [job] = call('GET', f'jobs/list?queue={queue.name}')['items']
         [stored] = call('GET', f'groups?name=$queues/{queue.name}')['items']
         self.assertEqual([job['maxAttempts'], stored['maxAttempts'], stored['inWorkMax']], [1, 10, 3])
 
