@@ -15,17 +15,13 @@ program('a payload with a date, a missing field and an emoji arrives as it was s
   expect(received).toEqual([order])
 })
 
-program(
-  'a Buffer in a payload can be sent on as base64',
-  { knownFault: { reason: 'a Buffer arrives as a Uint8Array', shows: "expected '37,80,68,70'" } },
-  async ({ queue }) => {
-    const mails = queue<{ attachment: Buffer }>('mails')
-    mails.work((job) => job.value.attachment.toString('base64'))
+program('a Buffer in a payload can be sent on as base64', async ({ queue }) => {
+  const mails = queue<{ attachment: Buffer }>('mails')
+  mails.work((job) => job.value.attachment.toString('base64'))
 
-    const mail = await mails.add({ attachment: Buffer.from('%PDF') })
-    expect(await mail.result()).toBe('JVBERg==')
-  },
-)
+  const mail = await mails.add({ attachment: Buffer.from('%PDF') })
+  expect(await mail.result()).toBe('JVBERg==')
+})
 
 program('a producer passes on options that its caller has left out', async ({ queue }) => {
   const mails = queue('mails')

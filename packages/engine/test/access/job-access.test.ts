@@ -94,7 +94,7 @@ describe('a user who may only add jobs to a queue', () => {
         ? answer.code
         : bench.engine.listing.group(group)?.settings.deadLetterTopic
     }
-    expect([create(ADDER, 'adder/dead'), create(SHOP, 'adder/dead')]).toEqual(['NOT_AUTHORIZED', 'NOT_AUTHORIZED'])
+    expect([create(ADDER, 'adder/dead'), create(SHOP, 'adder/dead')]).toEqual([`${group}/$dead`, 'NOT_AUTHORIZED'])
     expect([create(SHOP, 'shop/dead'), create(ADDER, 'adder/dead')]).toEqual(['shop/dead', 'shop/dead'])
   })
 

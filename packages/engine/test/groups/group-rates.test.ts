@@ -52,15 +52,15 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     expect([bench.run(2), ...[2, 21, 1, 2].map((hours) => bench.restart(hours).run())]).toEqual([2, 3, 0, 2, 3])
   })
 
-  test('without a burst keeps its gap over restarts', () => {
-    const bench = new Bench(under({ count: 4, perMs }))
+  test('with a burst of 1 keeps its gap over restarts', () => {
+    const bench = new Bench(under({ count: 4, perMs, burst: 1 }))
     expect([bench.run(), ...[0, 5, 1, 0].map((hours) => bench.restart(hours).run())]).toEqual([1, 0, 0, 1, 0])
   })
 
   test('gives the difference at once when it is raised', () => {
-    const bench = new Bench(under({ count: 2, perMs, burst: 2 }))
+    const bench = new Bench(under({ count: 2, perMs }))
     bench.run()
-    bench.set(under({ count: 7, perMs, burst: 7 }))
+    bench.set(under({ count: 7, perMs }))
     expect(bench.run()).toBe(5)
   })
 

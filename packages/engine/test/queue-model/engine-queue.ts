@@ -388,7 +388,7 @@ export class EngineQueue implements QueueCalls {
     this.rest()
   }
 
-  /** An HTTP or SQS worker asks for one job. What it prefetches and returns must change nothing, and neither must a lost answer. */
+  /** An HTTP or SQS worker asks for one job. Returned jobs that it has prefetched, and a lost answer, change nothing. */
   receive(): ReturnType<EngineQueue['begin']> {
     const request = {
       ...SQS_WORKER,

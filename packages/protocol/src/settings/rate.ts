@@ -72,8 +72,8 @@ export function withCost<R extends WithRates['rate']>(rate: R, inherited: number
 }
 
 /**
- * Like {@link withCost}. A quota may be used at once unless it gives a burst or a `costPerJob`. The latter would make it
- * a budget, which gives prepayments back, and so does not bound the calls that a provider refuses.
+ * Like {@link withCost}. A quota may be used at once unless it gives a burst or a `costPerJob`. The latter would make
+ * it a budget, which gives prepayments back, and so does not bound the calls that a provider refuses.
  */
 export function inheriting(rate: Rate, replaced: Rate | undefined): Rate {
   return withCost(withBurst(rate, rate.count), replaced?.costPerJob)
