@@ -281,7 +281,8 @@ class Attempt:
             case Suspend():
                 self._suspend(request)
             case ReadChildren(index):
-                return self._request('GET', 'jobs/children', {'id': self.id, 'from': index, 'exactIntegers': 'true'})
+                query = {'id': self.id, 'from': index, 'partial': 'true', 'exactIntegers': 'true'}
+                return self._request('GET', 'jobs/children', query)
         return None
 
     def _flush(self) -> None:

@@ -266,7 +266,7 @@ def _answer_in(status: int, text: bytes, address: SplitResult) -> Any:
     if status == 408 or is_proxy_busy or code == 'OUTCOME_UNKNOWN' or (status >= 500 and code != 'DISK_FULL'):
         raise ConnectionError(detail)
     # A broker that is too old shows that only in this text.
-    if any(f'"{field}" is unknown' in detail for field in ('exactIntegers', 'prefetch', 'settings')):
+    if any(f'"{field}" is unknown' in detail for field in ('exactIntegers', 'prefetch', 'settings', 'partial')):
         message = 'the broker is too old, and this package needs 0.14.0 or newer; upgrade the brokers first'
         raise GomqError(message, 'UNSUPPORTED_VERSION')
     raise refusal(with_python_names(detail) if code == 'INVALID_ARGUMENT' else detail, code, subcode)

@@ -65,7 +65,7 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs = timeoutMs, ...ite
       isSuspended = true
     },
     async *results() {
-      for (const child of (await request('GET', `jobs/children?id=${id}`)).children) {
+      for (const child of (await request('GET', `jobs/children?id=${id}&partial=true`)).children) {
         const lacksResult = child.state === 'done' && child.code !== null
         if (lacksResult) stop({ outcome: 'dead', reason: `job ${child.id} is done, but has no result: ${child.error}` })
         yield child

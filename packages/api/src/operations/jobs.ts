@@ -124,13 +124,20 @@ export interface JobChildren {
   readonly next: number | null
 }
 
-export const getJobChildren: Operation<JobChoice & { readonly from?: number | undefined }, JobChildren> = {
+/** Which children to read. */
+type ChildrenChoice = JobChoice & { readonly from?: number | undefined; readonly partial?: boolean | undefined }
+
+export const getJobChildren: Operation<ChildrenChoice, JobChildren> = {
   method: 'GET',
   path: '/v1/jobs/children',
   jobValuesIn: 'answer',
   permission: 'user',
-  summary: 'The jobs in the `after` of a job, with their results.',
-  input: { ...CHOICE_FIELDS, from: digits(0, JOB_AFTER_MAX, 'The index of the first child; 0 by default.') },
+  summary: 'The jobs in the `after` of a job, with their results. It is refused if the result of one was not stored.',
+  input: {
+    ...CHOICE_FIELDS,
+    from: digits(0, JOB_AFTER_MAX, 'The index of the first child; 0 by default.'),
+    partial: flag('Lists a child whose result was not stored too. It is `done`, and has a `code`.'),
+  },
   answer: {
     description: 'Some of the children.',
     shape: object<JobChildren>({

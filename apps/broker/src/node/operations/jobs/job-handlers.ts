@@ -36,11 +36,8 @@ export function jobHandlers(broker: Broker): Pick<Handlers, 'getJob' | 'cancelJo
         // The user may have been removed during the wait.
         requester.askAgain()
       })
-      // A wait is how a result is read. Its caller would take `null` for the result.
-      const missing = waitMs > 0 ? missingResultError(job!) : undefined
-      // A worker may have sent any code, and callers send their request again after some.
-      if (missing !== undefined)
-        throw missing.code === 'MESSAGE_TOO_LARGE' ? missing : new GomqError('INVALID_ARGUMENT', missing.message)
+      // A wait is how a result is read.
+      if (waitMs > 0) checkHasResult(job!)
       const described = await describeJob(broker, requester, job!.id)
       hold((job!.result?.byteLength ?? 0) + (described?.message?.byteLength ?? 0))
       const whole = described && {
@@ -72,9 +69,10 @@ export function jobHandlers(broker: Broker): Pick<Handlers, 'getJob' | 'cancelJo
       )
       return answer as AnswerOf<'cancelJob'>
     },
-    getJobChildren: async ({ from = 0, ...choice }, { requester, hold }) => {
+    getJobChildren: async ({ from = 0, partial, ...choice }, { requester, hold }) => {
       const [parent] = await ask(broker, requester, choice, { action: 'status' })
       const children = await ask(broker, requester, { id: parent!.id }, { action: 'children', from })
+      for (const child of partial ? [] : children) if (child !== null) checkHasResult(child)
       hold(children.reduce((bytes, child) => bytes + (child?.result?.byteLength ?? 0), 0))
       const end = from + children.length
       return {
@@ -97,6 +95,14 @@ export async function jobAt(broker: Broker, requester: Requester, offset: number
     if (['NO_SUCH_JOB', 'NOT_AUTHORIZED'].includes(GomqError.from(error).code)) return undefined
     throw error
   }
+}
+
+/** Refuses the read of a result that was not stored, because its reader would take `null` for the result. */
+function checkHasResult(job: ListedJob): void {
+  const missing = missingResultError(job)
+  if (missing === undefined) return
+  // A worker may have sent any code, and callers send their request again after some.
+  throw missing.code === 'MESSAGE_TOO_LARGE' ? missing : new GomqError('INVALID_ARGUMENT', missing.message)
 }
 
 function ask(

@@ -46,6 +46,18 @@ test('handOver and resultError are refused with another outcome, and the job sta
   expect(await read(`/v1/jobs?id=${id}`)).toMatchObject(ended)
 })
 
+test('a read of children is refused if the result of one was not stored, unless it accepts that', async () => {
+  const { add, take, settle, read } = await scene()
+  const id = await add({ after: [await add(), await add()] })
+  await settle(await take(), 'done', { result: 1 })
+  await settle(await take(), 'done', { resultError: 'it is a set' })
+  const refusal = { code: 'INVALID_ARGUMENT', detail: expect.stringContaining('has no result: it is a set') }
+  expect(await read(`/v1/jobs/children?id=${id}`)).toMatchObject(refusal)
+  expect(await read(`/v1/jobs/children?id=${id}&partial=true`)).toMatchObject({
+    children: [{ result: 1 }, { code: 'INVALID_ARGUMENT' }],
+  })
+})
+
 test.for([
   ['more than a message', () => JSON.stringify('x'.repeat(5e6))],
   ['more than a body', () => JSON.stringify({ rows: ['x'.repeat(2e7), '"}]\\'] })],
