@@ -244,7 +244,7 @@ class Queue:
         return [self._handle_of(added) for added in answer['jobs']]
 
     def _schedule(self, schedule: Mapping[str, object]) -> None:
-        request = {**schedule, 'settings': self._settings} if self._settings else schedule
+        request = {**schedule, 'settings': self._settings}
         if warning := self._store('PUT', 'schedules', request).get('warning'):
             log.warning('%s', with_python_names(warning))
 

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { QueueJob } from '@gomq/client'
+import { connect, type QueueJob } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { gate, reaches } from '../../support/clients/job-world.js'
@@ -105,3 +105,24 @@ test('a short pause stops the jobs that its worker has fetched at once', async (
   await ended.opened
   expect(late).toEqual([])
 })
+
+test.for([undefined, { size: 2, waitMs: 60_000 }])(
+  'a closing client sends the decisions of handlers that still run; batch: %j',
+  async (batch) => {
+    const { mq, broker } = await queueWorld()
+    const [other, decided] = [await connect(broker.url), gate()]
+    const jobs = await mq.queue('q').addAll([{ value: 'fail' }, { value: 'postpone' }])
+    let count = 0
+    const handler = async (work: QueueJob | QueueJob[]) => {
+      for (const job of [work].flat()) {
+        await (job.value === 'fail' ? job.fail('stolen') : job.postpone(HOUR_MS))
+        if (++count === jobs.length) decided.open()
+      }
+      await never()
+    }
+    other.queue('q').work(handler, { concurrency: 2, ...(batch && { batch }) })
+    await decided.opened
+    await other.close()
+    expect(await Promise.all(jobs.map((job) => job.status()))).toMatchObject([{ state: 'dead' }, { state: 'delayed' }])
+  },
+)

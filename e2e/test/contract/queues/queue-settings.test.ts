@@ -78,6 +78,8 @@ test("a producer's attempts stay with its own jobs on every path, until an opera
     'http schedule': 5,
   }
   expect(await attempts()).toEqual(given)
+  for await (const { topic, offset } of jobs.list({ queue: 'q' }))
+    expect(await admin(mq).messages.history(topic, offset)).toMatchObject({ offset })
 
   await plain.set({ maxAttempts: 20 })
   const overruled = Object.fromEntries(Object.keys(given).map((value) => [value, value === 'own' ? 3 : 20]))

@@ -1,4 +1,5 @@
 import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { PREVIOUS } from '../../../releases/versions.js'
 import { connectMqtt } from '../../support/clients/mqtt-client.js'
@@ -110,8 +111,7 @@ async function withAbsentHeldBroker({ cluster, brokers, level, upgrade, settled 
 
 /** Raises the log to level 12, if all brokers allow that. */
 async function prefetchAt(leader: BrokerProcess): Promise<void> {
-  await using mq = await connect(leader.url, PATIENT_CLIENT)
-  await mq.queue('prefetched').addAll([{ value: 'started' }, { value: 'prefetched' }])
+  await admin(leader.httpUrl).jobs.addAll({ queue: 'prefetched', jobs: [{ body: 'started' }, { body: 'prefetched' }] })
   await post(leader, 'take', { queue: 'prefetched', max: 1, prefetch: 1, waitMs: 20_000 })
 }
 

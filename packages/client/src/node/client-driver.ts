@@ -48,6 +48,8 @@ export class ClientDriver {
   readonly link: Link
   readonly encoder: PublishEncoder
   /** One promise for each request that waits for adds. `close` waits for their answers, too. */
+  /** Called when a closing client is about to end, and still sends outcomes. */
+  readonly beforeEnd: Set<() => void> = new Set()
   readonly #deferredRequests = new Set<Promise<unknown>>()
   #ticker: NodeJS.Timeout | undefined
   #tickMs = 0
@@ -309,7 +311,8 @@ export class ClientDriver {
     if (this.#deferredRequests.size > 0) await Promise.race([timeUp, Promise.all(this.#deferredRequests)])
     const lastWord = new Promise<void>((resolve) => this.session.askLastWord(resolve, this.clock.nowMs()))
     await Promise.race([timeUp, lastWord])
-    // A handler that was still running may have acknowledged a message.
+    for (const run of this.beforeEnd) run()
+    // A handler that was still running may have settled a message.
     await idle()
     stopTimer()
     await this.#finish(closedError(), null)

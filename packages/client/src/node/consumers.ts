@@ -108,6 +108,7 @@ export class Consumers {
         flushNow: () => this.#driver.flushNow(),
         isFlushDue: () => this.#driver.isFlushDue,
         leave,
+        beforeClientEnds: this.#driver.beforeEnd,
         commit: this.#port.commit,
         publish: this.#port.publish,
         handleWindow: (group, isFull, openMessages) =>

@@ -44,6 +44,7 @@ export function memberWith(
       })
     },
     flushAfterTurn: () => {},
+    beforeClientEnds: new Set(),
     flushNow: handleSent,
     isFlushDue: () => isFlushDue,
     leave: async () => {},

@@ -389,7 +389,9 @@ export class DelayedMessages implements Timed {
 
   /** Whether a message waits for this topic. The row of a job knows better than its batch. */
   #isFor(topic: string, offset: number, topicOfBatch: string): boolean {
-    return (this.#context.jobs.at(offset)?.attributes.topic ?? topicOfDelayed(topicOfBatch)) === topic
+    const { jobs } = this.#context
+    const attributes = jobs.at(offset)?.attributes
+    return (attributes ? jobs.topicInForce(attributes) : topicOfDelayed(topicOfBatch)) === topic
   }
 
   #updatedAt(offset: number): DueMessage['updated'] {

@@ -383,7 +383,8 @@ export class Listing {
 
   /** The topic of the message at `offset`. For a job it is in the row, and may be longer than `ofBatch`. */
   topicAt(offset: number, ofBatch: string): string {
-    return this.#context.state.jobs.attributesAt(offset)?.topic ?? ofBatch
+    const attributes = this.#context.state.jobs.attributesAt(offset)
+    return attributes ? this.#context.jobs.topicInForce(attributes) : ofBatch
   }
 
   /** Where the value of the message at `offset` is now. Undefined: an updated job has left the message. */
@@ -402,7 +403,12 @@ export class Listing {
     if (job === undefined) return undefined
     const { rowId, attributes, stage, detail } = job
     const letterOffset = stage === 'dead' && detail !== job.offset ? detail : undefined
-    return { id: jobs.idOf(rowId)!, group: attributes.group, topic: attributes.topic, letterOffset }
+    return {
+      id: jobs.idOf(rowId)!,
+      group: attributes.group,
+      topic: this.#context.jobs.topicInForce(attributes),
+      letterOffset,
+    }
   }
 
   /** The state of the job whose present message is at `offset`. It checks no permissions. */

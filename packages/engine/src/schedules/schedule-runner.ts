@@ -53,7 +53,7 @@ export interface WantedSchedule {
   readonly settings: ScheduleSettingsPart
   /** A batch of one record. */
   readonly message: Uint8Array
-  /** For the schedule of a queue: the producer's settings. */
+  /** For the schedule of a queue: the producer's settings. Missing: it keeps its defaults. */
   readonly queueSettings?: GroupSettingsPart | null | undefined
   /** Becomes the owner of a queue's schedule that is new, or is unchanged and has none. */
   readonly user?: string | undefined
@@ -175,7 +175,7 @@ export class ScheduleRunner {
     // A user who changes a schedule without an owner must not lock out the program that has set it.
     const owner = known?.user ?? (known === undefined || isLike(known, wanted) ? user : undefined)
     const reply = onCommitted && mappedReply(onCommitted, (schedule: AnsweredSchedule) => ({ ...schedule, ...notes }))
-    const jobDefaults = pin && !queueSettings ? known?.jobDefaults : storedDefaultsOf(topic, queueSettings)
+    const jobDefaults = queueSettings ? storedDefaultsOf(topic, queueSettings) : known?.jobDefaults
     this.#store(name, { ...next, jobDefaults }, owner, nowMs, reply)
   }
 
@@ -586,8 +586,8 @@ function withKnownStart(settings: ScheduleSettings, known: Schedule | undefined,
 }
 
 /** See `Schedule.jobDefaults`. @throws GomqError INVALID_ARGUMENT */
-function storedDefaultsOf(topic: string, settings: GroupSettingsPart | null | undefined): string | undefined {
-  if (!settings || !isOfQueue(topic)) return undefined
+function storedDefaultsOf(topic: string, settings: GroupSettingsPart): string | undefined {
+  if (!isOfQueue(topic)) return undefined
   const stored = withJobDefaults(jobTopicOf(laneOf(topic), {}), jobDefaultsIn(settings))
   return hasJobDefaults(stored) ? stored : undefined
 }

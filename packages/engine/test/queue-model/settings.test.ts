@@ -55,7 +55,9 @@ class SettingsModel {
         ...(this.#ofProducers ?? (deadCount !== undefined && { deadCount })),
         ...(inWorkMax !== undefined && { inWorkMax }),
       }
-    else if (step.is === 'pin') this.#pinned = { ...this.#pinned, ...step.given }
+    // A pin holds `keep` as a whole.
+    else if (step.is === 'pin')
+      this.#pinned = { ...this.#pinned, ...(deadCount && { doneMs: this.ofQueue.doneMs! }), ...step.given }
     else if (step.is !== 'add') this.#stated = { ...this.#stated, ...step.given }
     this.#ofProducers ??= {}
   }
@@ -81,7 +83,10 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ is: fc.constantFrom('work', 'set'), given }) },
   {
     weight: 1,
-    arbitrary: fc.record({ is: fc.constant('pin'), given: fc.record({ maxAttempts: numbers.maxAttempts }) }),
+    arbitrary: fc.record({
+      is: fc.constant('pin'),
+      given: fc.oneof(fc.record({ maxAttempts: numbers.maxAttempts }), fc.record({ deadCount: keeps.deadCount })),
+    }),
   },
   { weight: 2, arbitrary: fc.record({ is: fc.constantFrom('crash', 'snapshot') }) },
 )

@@ -21,7 +21,7 @@ export interface SchedulePacket {
   readonly message: Uint8Array
   /** Makes the request safe to send again. */
   readonly call?: Call | null | undefined
-  /** For the schedule of a queue: the producer's settings, of which its jobs get their defaults. */
+  /** For the schedule of a queue: the producer's settings, of which its jobs get their defaults. Nil: they stay. */
   readonly queueSettings?: GroupSettingsPart | null | undefined
 }
 

@@ -44,6 +44,8 @@ export interface GroupConsumerOwner extends JobPort {
   flushSoon(): void
   /** Sends what is due when all runnable handlers have run. */
   flushAfterTurn(): void
+  /** Called when the client is closed, while outcomes can still be sent. */
+  readonly beforeClientEnds: Set<() => void>
   /** Writes what is due to the socket before it returns. */
   flushNow(): void
   /** Whether acknowledgements are sent in the next microtasks. */
@@ -252,6 +254,12 @@ export class GroupConsumer<T = unknown> {
   onEnd(listener: () => void): void {
     if (this.#membership.isOver) listener()
     else this.#onEnd.push(listener)
+  }
+
+  /** Calls `run` when the client is closed, while outcomes can still be sent. @returns a function that cancels this */
+  beforeClientEnds(run: () => void): () => void {
+    this.#owner.beforeClientEnds.add(run)
+    return () => void this.#owner.beforeClientEnds.delete(run)
   }
 
   /** Starts a loop over single messages. */

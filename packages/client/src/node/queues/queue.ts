@@ -232,7 +232,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value, Returned = 
       topic,
       value,
       rest,
-      settings,
+      settings ?? {},
     )
   }
 

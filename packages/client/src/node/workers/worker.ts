@@ -150,6 +150,8 @@ export class Worker<T = unknown> {
   #consumer: GroupConsumer<T> | undefined
   /** Removes the listener from the option `signal`. */
   #forgetSignal: (() => void) | undefined
+  /** Stops listening for the end of the client. */
+  #forgetClient: (() => void) | undefined
 
   /** @ignore */
   constructor(
@@ -288,6 +290,10 @@ export class Worker<T = unknown> {
     while (!this.#closing.hasStarted)
       try {
         this.#consumer = await subscribe()
+        // A closing client does not wait for handlers.
+        this.#forgetClient = this.#consumer.beforeClientEnds(() => {
+          for (const message of this.#running.slots) message?.[internal.attempt].reportDecision()
+        })
         this.#listenForDeaths()
         this.#drained.scheduleFirst()
         return this.#consumer
@@ -312,6 +318,7 @@ export class Worker<T = unknown> {
       throw error
     } finally {
       this.#forgetSignal?.()
+      this.#forgetClient?.()
       this.#runner.calls.close()
       this.#drained.cancel()
       const leaving = this.#subscribing.then((consumer) => consumer?.close()).catch(() => {})

@@ -227,7 +227,7 @@ export class HttpLeases {
   /**
    * Grants the leases of the earlier request with this key again. Their times start anew, because the worker has not
    * had the messages. Undefined: that request holds none.
-   * @returns their offsets, the prefetched ones last, and a function like the `then` of {@link grant}
+   * @returns their offsets in the order of the first answer, and a function like the `then` of {@link grant}
    */
   repeat(
     { leaseMs, graceMs = 0, key }: LeaseTerms,
@@ -235,10 +235,7 @@ export class HttpLeases {
   ): { readonly offsets: number[]; whenStored(then: (messages: Map<number, TakenMessage>) => void): void } | undefined {
     const answered = key === undefined ? undefined : this.#byKey.get(key)
     if (answered === undefined) return undefined
-    const { started, unstarted } = answered.httpWorker.heldByStart
-    const leases = [...offsetsOf([...started, ...unstarted])]
-      .flatMap((offset) => this.#leases.get(offset) ?? [])
-      .filter(({ httpWorker }) => httpWorker === answered.httpWorker)
+    const leases = [...this.#leases.values()].filter(({ httpWorker }) => httpWorker === answered.httpWorker)
     if (leases.length === 0) return undefined
     answered.isRepeated = true
     for (const lease of leases)

@@ -58,8 +58,9 @@ export function isStated(queue: KnownGroup, name: StatedName): boolean {
   const { settings } = queue
   const forms = name === 'rate' || name === 'ratePerSec' ? (['rate', 'ratePerSec'] as const) : [name]
   if (forms.some((each) => authorOf(queue, each))) return true
-  // Brokers before 0.14.0 noted only that `keep` was given.
-  if (name === 'keep.done.ms') return isStated(queue, 'keep') && settings.keep?.done?.ms !== QUEUE_KEEPS_DONE.ms
+  // A pin holds `keep` as a whole, and brokers before 0.14.0 noted only that it was given.
+  const hasOtherMs = settings.keep?.done?.ms !== QUEUE_KEEPS_DONE.ms
+  if (name === 'keep.done.ms') return isPinned(queue, 'keep') || (hasOtherMs && isStated(queue, 'keep'))
   // `CreateQueue` names no author, and gives what differs from the defaults.
   const byDefault: GroupSettingsPart = GROUP_DEFAULTS
   return (

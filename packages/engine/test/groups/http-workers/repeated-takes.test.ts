@@ -92,3 +92,11 @@ test('a leader that stops asks for the same key again if the request may hold le
   bench.engine.shutdown(bench.nowMs)
   expect([leasing.answer, waiting.answer]).toEqual(['UNAVAILABLE', 'SHUTTING_DOWN'])
 })
+
+test.for(Object.entries(EVENTS))('a repeat has the order of the priorities after %s', ([, happen]) => {
+  const bench = new TakingBench({ filters: ['jobs/low', 'jobs/high'], priorities: [0, 5] })
+  for (const name of ['low', 'high']) bench.publishFrom(`jobs/${name}`, [name])
+  bench.takeNow({ key: KEY })
+  happen(bench)
+  expect(bench.takeNow({ key: KEY }).map(({ text }) => text)).toEqual(['high', 'low'])
+})

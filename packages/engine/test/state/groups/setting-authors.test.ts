@@ -112,7 +112,7 @@ test('a quota that an earlier release has stored for a tenant or under a pin sta
   expect(stored).toMatchObject({ rate: { ...rate, burst: 1 } })
 })
 
-test("a schedule keeps its producer's defaults across crashes, until it is set without them", () => {
+test("a schedule keeps its producer's defaults across crashes, and an operator's change, until a producer gives others", () => {
   const bench = new QueueBench()
   const schedule = { name: 'q#s', settings: { everyMs: 3_600_000 }, message: batchOf(queueJob(0).topic!, ['run']) }
   const set = (queueSettings?: GroupSettingsPart) =>
@@ -126,7 +126,8 @@ test("a schedule keeps its producer's defaults across crashes, until it is set w
   const topics = [topicOfRun()]
   bench.snapshot()
   bench.crash()
-  topics.push(topicOfRun())
   set()
+  topics.push(topicOfRun())
+  set({})
   expect([...topics, topicOfRun()].map((topic) => jobTraitsOf(topic).maxAttempts)).toEqual([1, 1, undefined])
 })
