@@ -23,11 +23,12 @@ from uuid import UUID
 
 from ._errors import InvalidValueError
 from ._hints import field_hints, meant_by, name_of, required_keys
-from ._values import Misfit, snapshot
+from ._values import BYTES_KEY, Misfit, snapshot
 
 PLAIN = (types.NoneType, bool, int, float, str)
+_ABSTRACT_LISTS = (abc.Sequence, abc.MutableSequence, abc.Collection, abc.Iterable)
 _LISTS: dict[object, Callable[[list[Any]], object]] = {
-    **dict.fromkeys([list, abc.Sequence, abc.MutableSequence, abc.Collection, abc.Iterable], list),
+    **dict.fromkeys([list, *_ABSTRACT_LISTS], list),
     **dict.fromkeys([set, abc.Set, abc.MutableSet], set),
     frozenset: frozenset,
     collections.deque: collections.deque,
@@ -42,8 +43,21 @@ _REASON_LENGTH_MAX = 500
 
 def restored(value: object, hint: object, what: str) -> Any:
     """The JSON value as an instance of `hint`. Raises InvalidValueError, which names `what` and the part at fault."""
+    return _read(_Reader(list), value, hint, what)
+
+
+def previewed(value: object, hint: object, what: str) -> Any:
+    """Like `restored`, for a copy that is only compared with the original."""
+    return _read(_Reader(AnyCollection), value, hint, what)
+
+
+class AnyCollection(list[Any]):
+    """In a preview, a list whose annotation promises only its elements, as `Iterable[int]` does."""
+
+
+def _read(reader: _Reader, value: object, hint: object, what: str) -> Any:
     try:
-        return _Reader().read(value, hint)
+        return reader.read(value, hint)
     except Misfit as misfit:
         raise misfit.error_in(what) from misfit.__cause__
     except RecursionError:
@@ -53,7 +67,8 @@ def restored(value: object, hint: object, what: str) -> Any:
 class _Reader:
     """Reads one value."""
 
-    def __init__(self) -> None:
+    def __init__(self, abstract_list: type[list[Any]]) -> None:
+        self._abstract_list = abstract_list
         # Without this, each member of a recursive union would read the parts below it again, in exponential time.
         self._unions: dict[object, tuple[object, ...]] = {}
 
@@ -71,7 +86,7 @@ class _Reader:
             return value
         if kind in _LISTS:
             items = self._items(value, [args[0] if args else Any] * len(_checked(value, list, hint)))
-            return _built(value, hint, _LISTS[kind], items)
+            return _built(value, hint, self._abstract_list if kind in _ABSTRACT_LISTS else _LISTS[kind], items)
         if kind is tuple:
             if hint in (tuple, typing.Tuple) or ... in args:  # noqa: UP006
                 args = (args[0] if args else Any,) * len(_checked(value, list, hint))
@@ -188,8 +203,12 @@ def _scalar(value: Any, kind: type[Any]) -> Any:
         return _built(value, kind, kind, 0, value)
     if (is_text or is_number) and issubclass(kind, Decimal):
         return _built(value, kind, kind, str(value))
-    if is_text and issubclass(kind, bytes | bytearray):
-        return _built(value, kind, lambda: kind(base64.b64decode(value, validate=True)))
+    if issubclass(kind, bytes | bytearray):
+        if isinstance(value, dict) and value.keys() == {BYTES_KEY}:
+            return _built(value, kind, lambda: kind(base64.b64decode(value[BYTES_KEY], validate=True)))
+        if is_text:
+            # A Buffer of Node.js arrives as base64 too, and much ordinary text is valid base64.
+            raise Misfit(f'is text; expected bytes, which JSON carries as {{"{BYTES_KEY}": "<base64>"}}')
     if type(value) is float and value.is_integer() and issubclass(kind, int) and kind is not bool:
         # These are the digits that were sent, also beyond 2^53.
         return _built(value, kind, kind, int(Decimal(repr(value))))

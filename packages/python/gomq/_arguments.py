@@ -10,7 +10,7 @@ from inspect import Parameter
 from typing import Any, get_args, get_origin
 
 from ._annotations import restored
-from ._arrival import check_equal, checked_snapshot
+from ._arrival import checked_snapshot, result_snapshot
 from ._errors import InvalidValueError
 from ._hints import hint_of, signature_of
 from ._job import AsyncJob, BaseJob, Job
@@ -19,8 +19,9 @@ from ._values import snapshot
 
 _POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 
-_ARGUMENT_ADVICE = 'annotate the parameter with the type that you pass, or pass the type that the task gets'
-_RESULT_ADVICE = "annotate the task's result with the type that it returns, or return plain JSON"
+_ADVICE = (
+    'annotate the parameter with the type that you pass (not in a union with str), or pass the type that the task gets'
+)
 
 
 class Arguments:
@@ -53,10 +54,23 @@ class Arguments:
             raise TypeError(f'{self.function.__name__}: a payload has one {name!r}, so it cannot be a keyword here')
         return {
             name: checked_snapshot(
-                value, hints[name if name in self._named else self._others], f'the argument {name}', _ARGUMENT_ADVICE
+                value, hints[name if name in self._named else self._others], f'the argument {name}', _ADVICE
             )
             for name, value in {**given, **others}.items()
         }
+
+    def test_payload_of(self, value: object) -> object:
+        """Checks each argument as `payload_of` does. Plain JSON passes, because any producer may send that."""
+        if not isinstance(value, Mapping):
+            return snapshot(value, 'the value')
+        payload = {}
+        for name, each in value.items():
+            try:
+                payload[name] = checked_snapshot(each, Any, f'the argument {name}', _ADVICE)
+            except InvalidValueError:
+                hint = self._hints.get(name if name in self._named else self._others, Any)
+                payload[name] = checked_snapshot(each, hint, f'the argument {name}', _ADVICE)
+        return payload
 
     def call_of(self, job: BaseJob[Any]) -> inspect.BoundArguments:
         """Raises InvalidValueError, which makes the job dead, if its payload does not fit."""
@@ -75,16 +89,14 @@ class Arguments:
             # The caller fails a job whose code has not run.
             return result
         try:
-            plain = snapshot(result, 'the result', takes_bytes=True)
-            try:
-                arriving = restored(plain, self.result_hint, 'the result')
-            except Exception:
-                # A reader with this annotation gets the error itself, and others can use the JSON.
-                return result
-            check_equal(result, arriving, 'the result', _RESULT_ADVICE)
+            hint = self.result_hint
+        except TypeError:
+            # Only a type checker can evaluate the annotation, so each reader gets JSON.
+            return result
+        try:
+            return result_snapshot(result, hint)
         except InvalidValueError as error:
             return NoResult(error)
-        return plain
 
     @functools.cached_property
     def _hints(self) -> dict[str | None, Any]:
@@ -128,9 +140,6 @@ def restore_value(job: BaseJob[Any], handler: Callable[..., object]) -> None:
         # The handler is an object that cannot be hashed.
         hint = _value_hint.__wrapped__(handler)
     with job._noting_refusal(), contextlib.suppress(TypeError):
-        if hint is bytes and isinstance(job.value, str):
-            # A payload carries its own bytes, so this is not base64.
-            raise InvalidValueError('job.value is text; expected bytes', 'INVALID_ARGUMENT')
         job.value = restored(job.value, hint, 'job.value')
 
 

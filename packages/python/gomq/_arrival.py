@@ -8,19 +8,20 @@ import json
 import reprlib
 import sys
 from collections import deque
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Set
 from datetime import datetime
 from enum import Enum
 from typing import Any, cast
 
-from ._annotations import PLAIN, restored
+from ._annotations import PLAIN, AnyCollection, previewed
 from ._errors import InvalidValueError
-from ._pydantic import is_model
+from ._pydantic import has_fields
 from ._values import Misfit, encode, snapshot
 
 _PLAIN = frozenset(PLAIN)
 _ABSENT = object()
 
+_RESULT_ADVICE = "annotate the task's result with the type that it returns (not in a union with str), or use plain JSON"
 _CLASS_ADVICE = 'name each class in the annotation, and give it a Literal field that tells it from the others'
 _FIELD_ADVICE = (
     'its class builds it again on arrival, so validators and __post_init__ must leave their own output as it is, '
@@ -38,13 +39,32 @@ def checked_snapshot(value: object, hint: object, what: str, advice: str) -> Any
         advice: What to do about a part that would arrive as another type.
     """
     plain = snapshot(value, what, takes_bytes=True)
-    if 'pydantic' in sys.modules and hint is not Any:
-        sparse = json.loads(encode(value, what, is_sparse=True, takes_bytes=True))
-        with contextlib.suppress(InvalidValueError):
-            if sparse != plain:
-                check_equal(value, restored(sparse, hint, what), what, advice)
-                return sparse
-    check_equal(value, restored(plain, hint, what), what, advice)
+    if (sparse := _sparse_snapshot(value, plain, hint, what)) is not _ABSENT:
+        return sparse
+    _check_equal(value, previewed(plain, hint, what), what, advice)
+    return plain
+
+
+def result_snapshot(result: object, hint: object) -> Any:
+    """Like `checked_snapshot`, for the result of a task, whose readers may lack the annotation.
+
+    A result that does not fit the annotation reaches a parent as JSON, so it must be plain. The unset fields of a model
+    are stored too, unless its class would go on converting them.
+    """
+    what = 'the result'
+    arriving = plain = snapshot(result, what, takes_bytes=True)
+    with contextlib.suppress(Exception):
+        arriving = previewed(plain, hint, what)
+    try:
+        _check_equal(result, arriving, what, _RESULT_ADVICE)
+    except InvalidValueError:
+        if (sparse := _sparse_snapshot(result, plain, hint, what)) is _ABSENT:
+            raise
+        try:
+            # Only defaults differ. Pydantic has not validated those, as in `vat: Decimal = 0.19`.
+            _check_equal(arriving, previewed(snapshot(arriving, what, takes_bytes=True), hint, what), what, '')
+        except InvalidValueError:
+            return sparse
     return plain
 
 
@@ -53,16 +73,16 @@ def payload_snapshot(value: object) -> Any:
     plain = snapshot(value, 'the value')
     if _is_record(value):
         try:
-            again = snapshot(restored(plain, type(value), 'the value'), 'the value')
+            again = snapshot(previewed(plain, type(value), 'the value'), 'the value')
         except Exception:
             # Only a handler that reads JSON can take this payload.
             return plain
         if again != plain:
-            check_equal(value, restored(plain, type(value), 'the value'), 'the value', _FIELD_ADVICE)
+            _check_equal(value, previewed(plain, type(value), 'the value'), 'the value', _FIELD_ADVICE)
     return plain
 
 
-def check_equal(sent: object, arriving: object, what: str, advice: str) -> None:
+def _check_equal(sent: object, arriving: object, what: str, advice: str) -> None:
     """Raises InvalidValueError, which names the first part that differs."""
     try:
         _compare(sent, arriving, advice)
@@ -70,6 +90,17 @@ def check_equal(sent: object, arriving: object, what: str, advice: str) -> None:
         raise misfit.error_in(what) from None
     except Exception as error:
         raise InvalidValueError(f'{what} cannot be compared with its copy: {error}', 'INVALID_ARGUMENT') from error
+
+
+def _sparse_snapshot(value: object, plain: object, hint: object, what: str) -> Any:
+    """The JSON without the unset fields of models, if there are any and the value arrives equal. Else `_ABSENT`."""
+    if 'pydantic' in sys.modules and hint is not Any:
+        sparse = json.loads(encode(value, what, is_sparse=True, takes_bytes=True))
+        with contextlib.suppress(InvalidValueError):
+            if sparse != plain:
+                _check_equal(value, previewed(sparse, hint, what), what, '')
+                return sparse
+    return _ABSENT
 
 
 def _compare(sent: Any, arriving: Any, advice: str) -> None:
@@ -85,7 +116,7 @@ def _compare(sent: Any, arriving: Any, advice: str) -> None:
         if _is_flat(sent.values()) and sent == arriving:
             return
         parts = (([key], each, arriving[key]) for key, each in sent.items())
-    elif _sequence_of(sent) and _sequence_of(sent) is _sequence_of(arriving) and len(sent) == len(arriving):
+    elif _is_same_collection(sent, arriving) and len(sent) == len(arriving):
         if _is_flat(sent) and sent == arriving:
             return
         parts = (([index], *pair) for index, pair in enumerate(zip(sent, arriving, strict=True)))
@@ -108,20 +139,27 @@ def _is_equal(sent: Any, arriving: Any) -> bool:
         # An array of numpy compares item by item.
         return type(sent) is type(arriving) and sent.tolist() == arriving.tolist()
     if type(sent) is type(arriving) and cast(object, type(sent).__eq__) is object.__eq__ and not isinstance(sent, Enum):
-        # Such as a lock, which each instance of a model makes for itself.
+        # Such an object equals no copy of itself.
         return True
     return not _is_record(sent) and not _is_record(arriving) and bool(sent == arriving)
 
 
 def _changed(sent: object, arriving: object, advice: str) -> Misfit:
     if type(sent) is not type(arriving):
-        return Misfit(f'has the type {type(sent).__name__}, and would arrive as {type(arriving).__name__}; {advice}')
+        kind = list if isinstance(arriving, AnyCollection) else type(arriving)
+        return Misfit(f'has the type {type(sent).__name__}, and would arrive as {kind.__name__}; {advice}')
     # The values may be secrets.
     return Misfit(f'would arrive with another value; {advice}')
 
 
 def _is_flat(items: Iterable[object]) -> bool:
     return _PLAIN.issuperset(map(type, items))
+
+
+def _is_same_collection(sent: object, arriving: object) -> bool:
+    if isinstance(arriving, AnyCollection):
+        return isinstance(sent, list | tuple | Set | deque)
+    return _sequence_of(sent) is not None and _sequence_of(sent) is _sequence_of(arriving)
 
 
 def _sequence_of(value: object) -> type | None:
@@ -132,7 +170,7 @@ def _sequence_of(value: object) -> type | None:
 
 
 def _is_record(value: object) -> bool:
-    return type(value) not in _PLAIN and (dataclasses.is_dataclass(type(value)) or is_model(type(value)))
+    return type(value) not in _PLAIN and (dataclasses.is_dataclass(type(value)) or has_fields(type(value)))
 
 
 def _class_of(record: object) -> object:
@@ -141,8 +179,9 @@ def _class_of(record: object) -> object:
 
 
 def _fields_of(record: Any) -> Iterable[str]:
+    """The private attributes of a model are not part of its value."""
     if dataclasses.is_dataclass(record):
         return [field.name for field in dataclasses.fields(record)]
     kind = type(record)
     declared = kind.model_fields if hasattr(kind, 'model_fields') else kind.__fields__
-    return [*declared, *(getattr(record, 'model_extra', None) or ()), *kind.__private_attributes__]
+    return [*declared, *(getattr(record, 'model_extra', None) or ())]

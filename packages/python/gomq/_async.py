@@ -12,7 +12,6 @@ from ._client import Client, Queue, connect
 from ._handle import JobHandle, JobStatus, OutputItem, Result_co, Wait, deadline_in
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes, new_schedule
 from ._tenants import Tenant, TenantChange
-from ._values import snapshot
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -148,7 +147,7 @@ class AsyncJobHandle(Generic[Result_co]):
 
     async def complete(self, result: object = None) -> None:
         """See `JobHandle.complete`."""
-        copy = snapshot(result, 'the result')
+        copy = self._job._snapshot(result)
         await _call(self._job, lambda: self._job._complete(copy))
 
     async def _finish_in_test(self) -> None:

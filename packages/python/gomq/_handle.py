@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar
 
 from ._annotations import restored
+from ._arrival import result_snapshot
 from ._errors import JobCancelledError, JobDeadError, WaitTimeoutError
 from ._results import GuardsResult, NoResult, missing_result, result_in
 from ._transport import PATIENCE_SECONDS, Line, Transport, is_crowded
@@ -98,6 +99,7 @@ class JobHandle(Generic[Result_co]):
         self._transport = transport.for_handle()
         self._timeout = timeout
         self._result_hint: object = Any
+        self._is_of_task = False
 
     def __repr__(self) -> str:
         return f'<JobHandle {self.id}>'
@@ -140,12 +142,20 @@ class JobHandle(Generic[Result_co]):
         return bool(self._change('DELETE', 'jobs', query)['isCancelled'])
 
     def complete(self, result: object = None) -> None:
-        """Makes a waiting job done without running it, as an approval does. Raises GomqError if it is not waiting."""
-        self._complete(snapshot(result, 'the result'))
+        """Makes a waiting job done without running it, as an approval does.
+
+        Raises:
+            GomqError: The job is not waiting.
+            InvalidValueError: The handle is a task's, and the result would not arrive equal.
+        """
+        self._complete(self._snapshot(result))
 
     def _returning(self, hint: object) -> JobHandle[Any]:
-        self._result_hint = hint
+        self._result_hint, self._is_of_task = hint, True
         return self
+
+    def _snapshot(self, result: object) -> object:
+        return result_snapshot(result, self._result_hint) if self._is_of_task else snapshot(result, 'the result')
 
     def _complete(self, result: object) -> None:
         self._change('PUT', 'jobs/complete', request_body({'id': self.id, 'result': result}))

@@ -9,8 +9,15 @@ from typing import Any, Literal, get_args, get_origin
 
 
 def is_model(kind: type) -> bool:
-    """Also true for a dataclass of pydantic, and for a model of pydantic 1."""
-    return hasattr(kind, '__pydantic_serializer__') or (hasattr(kind, '__fields__') and hasattr(kind, 'json'))
+    """Whether pydantic writes the instances: those of models, and of its dataclasses and URLs."""
+    return hasattr(kind, '__pydantic_serializer__') or has_fields(kind)
+
+
+def has_fields(kind: type) -> bool:
+    """Whether the class is a `BaseModel`, also of pydantic 1."""
+    if hasattr(kind, '__pydantic_serializer__'):
+        return hasattr(kind, 'model_dump')
+    return hasattr(kind, '__fields__') and hasattr(kind, 'json')
 
 
 def dumped(model: Any, is_sparse: bool) -> Any:

@@ -16,7 +16,7 @@ result_hints: dict[tuple[str, str], Callable[[], object]] = {}
 
 @dataclass(frozen=True)
 class NoResult:
-    """Stands for a result that cannot be stored or restored."""
+    """Stands for a result that cannot be stored."""
 
     error: GomqError
 
@@ -58,8 +58,6 @@ def result_in(job: Mapping[str, Any]) -> Any:
         return job['result']
     try:
         return restored(job['result'], hint(), f'the result of job {job["id"]}')
-    except InvalidValueError as error:
-        return NoResult(error)
-    except TypeError:
-        # Only a type checker can evaluate the annotation.
+    except Exception:
+        # The result does not fit, as after `complete`, or only a type checker can evaluate the annotation.
         return job['result']

@@ -27,6 +27,9 @@ _BYTES_MAX = 64 * 1024 * 1024
 # The broker counts no more for one attempt.
 COST_MAX = 1e15
 
+# Bytes are an object with this one key, so that no text is taken for base64.
+BYTES_KEY = '$bytes'
+
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(',', ':'))
 
 
@@ -34,6 +37,7 @@ _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(','
 _LONG_DIGITS = re.compile(rb'[:,\[]-?\d{19}')
 
 _ADVICE = 'use dicts, lists, text, finite numbers, booleans, None, dates or dataclasses'
+_MODEL_BYTES_ADVICE = "give their model ser_json_bytes='base64' and val_json_bytes='base64'"
 
 
 class Misfit(Exception):
@@ -57,7 +61,7 @@ def encode(value: object, what: str = 'the request', *, is_sparse: bool = False,
 
     Args:
         is_sparse: Leaves out the fields of pydantic models that were never set.
-        takes_bytes: Makes base64 of bytes, which only an annotation brings back.
+        takes_bytes: Takes bytes, which only an annotation brings back.
     """
     try:
         text = _ENCODER.encode(value)
@@ -144,10 +148,13 @@ class _Converter:
         if isinstance(value, Decimal | UUID | PurePath):
             return str(value)
         if isinstance(value, bytes | bytearray) and self.takes_bytes:
-            return base64.b64encode(value).decode()
+            return {BYTES_KEY: base64.b64encode(value).decode()}
         kind = type(value)
         if is_model(kind):
-            return dumped(value, self.is_sparse)
+            try:
+                return dumped(value, self.is_sparse)
+            except UnicodeDecodeError:
+                raise Misfit(f'has bytes that are not UTF-8; {_MODEL_BYTES_ADVICE}') from None
         if dataclasses.is_dataclass(kind):
             return {each.name: self._part(getattr(value, each.name), each.name) for each in dataclasses.fields(kind)}
         if hasattr(kind, 'tolist') and hasattr(kind, 'dtype'):

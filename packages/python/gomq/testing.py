@@ -16,7 +16,6 @@ from ._recorder import Child, JobFields, Recorder, Run
 from ._results import NoResult
 from ._stand_in import current_stand_in, standing_in
 from ._task import Task
-from ._values import snapshot
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -85,7 +84,8 @@ def _attempt_of(
 ) -> tuple[Program, Recorder]:
     if isinstance(handler, Task):
         fields = {'queue': handler.queue.name, 'kind': handler.kind, **fields}
-        handler, value = handler._handler(), snapshot(value, 'the value', takes_bytes=True)
+        value = handler._arguments.test_payload_of(value)
+        handler = handler._handler()
     return Program(handler, around), Recorder(value, [_child_of(*each) for each in enumerate(results)], fields)
 
 

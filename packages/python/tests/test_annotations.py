@@ -120,14 +120,16 @@ class AnnotationsTest(unittest.TestCase):
 
     def test_it_takes_what_javascript_writes(self):
         hint = tuple[datetime, float, Decimal, Decimal | float, bytes, int, int]
-        values = restored(['2027-03-01T12:00:00.000Z', 1, 9.9, 2, '/wA=', 2.0, 1.234e20], hint, 'x')
+        values = restored(['2027-03-01T12:00:00.000Z', 1, 9.9, 2, {'$bytes': '/wA='}, 2.0, 1.234e20], hint, 'x')
         self.assertEqual(repr(values), repr((NOON, 1.0, Decimal('9.9'), 2.0, b'\xff\0', 2, 1234 * 10**17)))
 
     def test_the_error_names_the_part_that_does_not_fit(self):
         for value, hint, message in [
             ('7', int, "x is '7'; expected int"),
             (1.5, int, 'x is 1.5; expected int'),
-            ('a b!', bytes, "x is 'a b!'; expected bytes"),
+            ('test', bytes, 'x is text; expected bytes, which JSON carries as {"$bytes": "<base64>"}'),
+            ({'$bytes': 'a b!'}, bytes, 'x is a dict; expected bytes'),
+            ({'$bytes': '', 'name': 'a'}, bytes, 'x is a dict; expected bytes'),
             (True, int, 'x is True; expected int'),
             (1, bool, 'x is 1; expected bool'),
             (True, Literal[1], 'x is True; expected Literal[1]'),

@@ -8,6 +8,7 @@ import importlib.util
 import random
 import threading
 import unittest
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
@@ -147,7 +148,9 @@ class RefusalTest(unittest.TestCase):
         for value, hint, message in [
             ({'a': [Decimal(25)]}, Any, "x['a'][0] has the type Decimal, and would arrive as str; annotate it"),
             ([{7: 'a'}], list[dict], 'x[0] has the key 7, which would arrive as text; annotate it'),
-            (Box(b'a'), Box, 'x.content has the type bytes, and would arrive as str'),
+            (Box(b'a'), Box, 'x.content has the type bytes, and would arrive as dict'),
+            ({1}, list[int], 'x has the type set, and would arrive as list'),
+            ({Decimal(1)}, Iterable, 'x[0] has the type Decimal, and would arrive as str'),
             (Point(1), Any, 'x has the type Point, and would arrive as list'),
             ([Payment(15)], list[Payment], 'x[0].cents would arrive with another value; its class builds it again'),
             ([Toggle(Size.SMALL)], list[Toggle], 'x[0].size would arrive with another value'),
@@ -168,8 +171,23 @@ class RefusalTest(unittest.TestCase):
             (enum.IntEnum('Level', 'LOW').LOW, Any, 1),
             ([2, 2.0], list[int], [2, 2]),
             (b'\xff', bytes | None, b'\xff'),
+            ([b'test', 'test'], list[str | bytes], [b'test', 'test']),
+            ({Decimal(1)}, Collection[Decimal], [Decimal(1)]),
+            ({'ids': {'a': 1}.keys()}, dict[str, Iterable[str]], {'ids': ['a']}),
+            (collections.deque([1]), Sequence[int], [1]),
         ]:
             self.assertEqual(repr(arriving(value, hint)), repr(copy))
+
+    def test_the_cure_for_a_union_with_text_names_it(self):
+        with capture(), self.assertRaisesRegex(gomq.InvalidValueError, 'as str; .*not in a union with str'):
+            echo_of(UUID | str)[0].enqueue(UUID(int=1))
+
+    def test_a_run_in_a_test_refuses_what_enqueue_does_and_takes_the_json_of_other_producers(self):
+        for value, hint, message in [(Payment(15), Payment, r'\.cents would'), (Decimal(1), Any, ' has the type')]:
+            with self.assertRaisesRegex(gomq.InvalidValueError, f'the argument value{message}'):
+                gomq.testing.run(echo_of(hint)[0], {'value': value})
+        for value in (Decimal('9.90'), '9.90'):
+            self.assertEqual(gomq.testing.run(echo_of(Decimal)[0], {'value': value}).result, Decimal('9.90'))
 
     def test_add_refuses_an_object_that_its_class_would_convert_again(self):
         self.assertRaisesRegex(gomq.InvalidValueError, 'the value.cents would arrive', shop.prepare, Payment(15))
@@ -198,13 +216,68 @@ class RefusalTest(unittest.TestCase):
             convert = pydantic.field_validator('cents')(lambda euros: euros * 100)
             mask = pydantic.field_serializer('number')(lambda _: '***')
 
-        owned = Card()
-        owned._owner = 'ann'
-        cards = {'cents': Card(cents=15), 'note': Card(note='a'), 'number': Card(number='1'), '_owner': owned}
+        cards = {'cents': Card(cents=15), 'note': Card(note='a'), 'number': Card(number='1')}
         for name, card in cards.items():
             self.assertRaisesRegex(gomq.InvalidValueError, f'x.{name} would arrive with another', arriving, card, Card)
         self.assertRaisesRegex(gomq.InvalidValueError, 'x.fee has the type', arriving, Card(fee=Decimal(1)), Card)
-        self.assertEqual(arriving(Card(), Card).cents, 0)
+        owned = Card()
+        owned._owner = 'ann'
+        self.assertEqual(arriving(owned, Card).cents, 0)
+
+    @unittest.skipUnless(importlib.util.find_spec('pydantic'), 'needs pydantic')
+    def test_the_types_of_pydantic_arrive_as_arguments_and_results(self):
+        import pydantic
+
+        def echoed(value, hint):
+            with capture():
+                return echo_of(hint)[0].enqueue(value).result()
+
+        urls = [(pydantic.HttpUrl, 'https://a.example/b'), (pydantic.PostgresDsn, 'postgres://a.example/b')]
+        for hint, text in urls:
+            self.assertEqual(echoed(hint(text), hint), hint(text))
+        for hint, given in [
+            *urls,
+            (list[pydantic.AnyUrl], ['s3://a/b']),
+            (pydantic.IPvAnyAddress, '::1'),
+            (pydantic.IPvAnyNetwork, '10.0.0.0/8'),
+            (pydantic.constr(to_lower=True), 'A'),
+            (pydantic.condecimal(gt=0), '9.90'),
+            (pydantic.ByteSize, '1KiB'),
+            (pydantic.Json[list[int]], '[1]'),
+            (pydantic.Base64Bytes, '/wA='),
+            (bytes, b'text'),
+        ]:
+            row = pydantic.dataclasses.dataclass(type('Row', (), {'__annotations__': {'part': hint}}))
+            for kind in (pydantic.create_model('Model', part=(hint, ...)), row):
+                with self.subTest(hint=hint, kind=kind):
+                    self.assertEqual(echoed(kind(part=given), kind), kind(part=given))
+        for hint, given, message in [(pydantic.SecretStr, 'a', 'as stars'), (bytes, b'\xff', 'val_json_bytes')]:
+            kind = pydantic.create_model('Model', part=(hint, ...))
+            self.assertRaisesRegex(gomq.InvalidValueError, message, echoed, kind(part=given), kind)
+
+        class File(pydantic.BaseModel, ser_json_bytes='base64', val_json_bytes='base64'):
+            data: bytes
+
+        self.assertEqual(echoed(File(data=b'\xff'), File).data, b'\xff')
+        self.assertEqual(restored({'data': '/w=='}, File, 'x').data, b'\xff')
+
+    @unittest.skipUnless(importlib.util.find_spec('pydantic'), 'needs pydantic')
+    def test_a_result_keeps_the_defaults_that_pydantic_has_not_validated(self):
+        import pydantic
+
+        class Order(pydantic.BaseModel, use_enum_values=True):
+            size: Size = Size.LARGE
+
+        class Fee(pydantic.BaseModel):
+            cents: int = 15
+
+            convert = pydantic.field_validator('cents')(lambda euros: euros * 100)
+
+        with capture():
+            order = echo_of(Order)[0].enqueue(Order())
+            self.assertEqual((order.result().size, order.status().result), ('large', {'size': 'large'}))
+        with capture():
+            self.assertEqual(echo_of(Fee)[0].enqueue(Fee()).result(), Fee())
 
     @unittest.skipUnless(importlib.util.find_spec('numpy'), 'needs numpy')
     def test_a_number_of_numpy_arrives_and_an_array_is_refused(self):

@@ -54,18 +54,23 @@ class ResultTest(unittest.TestCase):
             jobs = [hooks.add(None, kind=kind, after=[notify.enqueue(0)]) for kind in ('read', 'count')]
             self.assertEqual([job.result() for job in jobs], [['done', True, 'dead'], 1])
 
-    def test_a_result_that_does_not_fit_its_task_raises_only_when_read_and_a_cancelled_child_has_none(self):
-        def read(job):
-            misfit, cancelled = job.results()
-            self.assertRaisesRegex(gomq.InvalidValueError, 'is 7; expected bytes', getattr, misfit, 'result')
-            return [misfit.state, cancelled.result]
-
-        with capture({'hooks': {'read': read}}):
-            children = [sign.enqueue(b''), sign.enqueue(b'')]
-            children[0].complete(7)
-            children[1].cancel()
+    def test_a_parent_gets_a_result_that_does_not_fit_its_task_as_it_is(self):
+        with capture({'hooks': {'read': lambda job: [child.result for child in job.results()]}}):
+            children = [sign.enqueue(b'') for _ in range(3)]
+            children[0].complete({'by': 'ann'})
+            children[1].complete()
+            children[2].cancel()
             parent = hooks.add(None, kind='read', after=children, on_child_failure='run')
-            self.assertEqual(parent.result(), ['done', None])
+            self.assertEqual(parent.result(), [{'by': 'ann'}, None, None])
+
+    def test_the_handle_of_a_task_completes_with_what_arrives_equal(self):
+        with capture():
+            signed, other = sign.enqueue(b''), sign.enqueue(b'')
+            for job in (signed, notify.enqueue(0)):
+                self.assertRaisesRegex(gomq.InvalidValueError, 'has the type Decimal', job.complete, Decimal(25))
+            signed.complete(b'ab')
+            asyncio.run(sign.job_async(other.id).complete(b'cd'))
+            self.assertEqual([signed.result(), other.result()], [b'ab', b'cd'])
 
     def test_a_test_states_bytes_and_the_results_of_children_as_they_arrive(self):
         self.assertEqual(gomq.testing.run(sign, {'body': b'\xff\0'}).result, b'\0\xff')
