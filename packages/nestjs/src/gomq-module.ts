@@ -12,7 +12,7 @@ import {
 import type { GomqModuleExtras, GomqModuleOptions, GomqQueueOptions } from './module-options.js'
 import { GomqSharedModule } from './shared-module.js'
 import { getGomqQueueToken, getGomqToken, optionsToken, queueOptionsToken, TEST_URL } from './tokens.js'
-import { CloseTime } from './workers/close-time.js'
+import { CloseTime, closeTimeoutOf } from './workers/close-time.js'
 import { GomqWorkers } from './workers/gomq-workers.js'
 import { GomqWorkerHooksModule } from './workers/worker-hooks.js'
 
@@ -45,6 +45,8 @@ function define(definition: DynamicModule, { name }: GomqModuleExtras): DynamicM
 }
 
 async function open(options: GomqModuleOptions, testUrl?: string): Promise<GomqClient> {
+  // A refusal at shutdown would keep the application from waiting for its jobs.
+  closeTimeoutOf(options)
   const { url, startWorkers: _, closeTimeoutMs: __, ...rest } = options
   const client = await connect(testUrl ?? url, rest)
   client.on('passedOver', ({ offset }) =>

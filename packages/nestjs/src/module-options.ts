@@ -1,4 +1,4 @@
-import type { ConnectOptions, QueueOptions } from '@gomq/client'
+import type { ConnectOptions, Duration, QueueOptions } from '@gomq/client'
 
 /** Options of a client, and of the workers that use it. */
 export interface GomqModuleOptions extends ConnectOptions {
@@ -13,7 +13,7 @@ export interface GomqModuleOptions extends ConnectOptions {
    * Milliseconds that handlers and the client have together to finish when the application shuts down; 10,000 by
    * default. Then the messages of running handlers go to other processes, and the attempt does not count.
    */
-  readonly closeTimeoutMs?: number
+  readonly closeTimeoutMs?: Duration
 }
 
 /** Options that distinguish several clients of an application. */

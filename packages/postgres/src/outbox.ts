@@ -1,5 +1,6 @@
 import type {
   ClientHook,
+  Duration,
   GomqClient,
   JobKinds,
   JobOptions,
@@ -63,7 +64,7 @@ export interface OutboxOptions {
   /** Whether a commit wakes the relays by `NOTIFY`; true by default. Without it they find rows by polling. */
   readonly notify?: boolean | undefined
   /** Milliseconds for which `once` remembers a message; 30 days by default. */
-  readonly onceKeepMs?: number | undefined
+  readonly onceKeepMs?: Duration | undefined
   /** The broker's `--message-bytes-max`, if it is not the default. */
   readonly messageBytesMax?: number | undefined
 }

@@ -18,7 +18,7 @@ export {
 } from './member-keys.js'
 export { checkIfOptions, refuseUnknown } from './options/extra-options.js'
 export { optionRules, warnOnce } from './options/option-rules.js'
-export { type WithoutTemporal, withoutTemporal } from './options/temporal.js'
+export { millisecondsOf, type WithoutTemporal, withoutTemporal } from './options/temporal.js'
 export { warnedNames } from './options/warned-names.js'
 export { PublishEncoder } from './publishing/publish-encoder.js'
 export { checkJob, newJobsIn, type QueueTarget, queueJobRequest, queueTarget } from './queues/queue-options.js'

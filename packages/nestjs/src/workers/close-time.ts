@@ -1,3 +1,4 @@
+import { millisecondsOf } from '@gomq/client/internal'
 import type { GomqModuleOptions } from '../module-options.js'
 
 /** Milliseconds that a step still gets when the time is up, to release messages and send its last ones. */
@@ -21,12 +22,18 @@ export class CloseTime {
     if (startMs - this.#lastStepEndMs > SAME_CLOSE_MS) this.#spentMs = 0
     const zeroMs = startMs - this.#spentMs
     try {
-      await step(({ closeTimeoutMs = 10_000 }) =>
-        Math.max(Math.min(STEP_MS_MIN, closeTimeoutMs), Math.ceil(closeTimeoutMs - (performance.now() - zeroMs))),
-      )
+      await step((options) => {
+        const allMs = closeTimeoutOf(options)
+        return Math.max(Math.min(STEP_MS_MIN, allMs), Math.ceil(allMs - (performance.now() - zeroMs)))
+      })
     } finally {
       this.#lastStepEndMs = performance.now()
       this.#spentMs = Math.max(this.#spentMs, this.#lastStepEndMs - zeroMs)
     }
   }
+}
+
+/** In milliseconds. @throws GomqError INVALID_ARGUMENT  the duration has no fixed length */
+export function closeTimeoutOf({ closeTimeoutMs = 10_000 }: GomqModuleOptions): number {
+  return millisecondsOf<number>('closeTimeoutMs', closeTimeoutMs)
 }

@@ -1,3 +1,4 @@
+/// <reference lib="esnext.temporal" />
 import { GomqClient } from '@gomq/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { CloseTime } from '../../src/workers/close-time.js'
@@ -19,8 +20,15 @@ test('the steps of a close share its time, and a much later close has all of it 
   expect(given).toEqual([1_000, 400, 100, 1_000])
 })
 
-test('the client gets only the time that the handlers have left', async () => {
-  const app = await startApp([], { closeTimeoutMs: 200 })
+test('a duration without a fixed length is refused at the start', async () => {
+  const closeTimeoutMs = Temporal.Duration.from({ months: 1 })
+  await expect(startApp([], { closeTimeoutMs })).rejects.toThrow('closeTimeoutMs is P1M')
+})
+
+const TIMEOUTS = [200, Temporal.Duration.from({ milliseconds: 200 })]
+
+test.for(TIMEOUTS)('the client gets only the time that the handlers have left of %s', async (closeTimeoutMs) => {
+  const app = await startApp([], { closeTimeoutMs })
   const mq = app.get(GomqClient)
   const handler = vi.fn(() => new Promise<void>(() => {}))
   await app.get(GomqWorkers).run('jobs', { group: 'jobs' }, handler)

@@ -1,4 +1,4 @@
-import type { GomqClient } from '@gomq/client'
+import type { Duration, GomqClient } from '@gomq/client'
 import { DEDUPE_MS_MAX, GomqError } from '@gomq/protocol'
 import { type Database, type Foreign, isPgPool } from '../database/libraries.js'
 import { RelayDatabase } from '../database/relay-database.js'
@@ -13,11 +13,11 @@ import type { RefusedMessage } from './set-aside.js'
 /** Options of `outbox.relay`. */
 export interface RelayOptions {
   /** Milliseconds between two polls of the table when no notification comes; 250 by default. */
-  readonly pollMs?: number | undefined
+  readonly pollMs?: Duration | undefined
   /** Milliseconds for which the broker recognises a row that is sent again after a crash; an hour by default. */
-  readonly dedupeMs?: number | undefined
+  readonly dedupeMs?: Duration | undefined
   /** Milliseconds for which a sent row is kept, so that a restored broker can get it again; two days by default. */
-  readonly keepSentMs?: number | undefined
+  readonly keepSentMs?: Duration | undefined
   /** Called for each row that is set aside. By default the process emits a warning. */
   readonly onRefused?: ((refused: RefusedMessage) => void) | undefined
   /** Called when the database or the broker fails; the relay tries again. By default the process emits a warning. */

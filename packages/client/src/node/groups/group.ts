@@ -29,6 +29,7 @@ import {
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
 import { checkExtraOptions } from '../options/extra-options.js'
 import { checkOptions, integer, listOf, optionRules, refuse, refuseEmptyFilters } from '../options/option-rules.js'
+import { type WithDurations, withoutTemporal } from '../options/temporal.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import type { TypedTopic } from '../typed/typed-topic.js'
@@ -302,12 +303,13 @@ export class Group {
    * @throws GomqError LIMIT_EXCEEDED    10,000 tenants of the group are paused or have limits of their own
    * @throws GomqError  as {@link retry}
    */
-  async setTenant(tenant: string, change: TenantChange): Promise<void> {
+  async setTenant(tenant: string, change: WithDurations<TenantChange>): Promise<void> {
     if (!TENANT_RULE.accepts(tenant)) refuse('the tenant', tenant, TENANT_RULE.expected)
-    validateTenantChange(change)
-    refuseZeroLimits('tenant', change)
+    const plain = withoutTemporal(change) as TenantChange
+    validateTenantChange(plain)
+    refuseZeroLimits('tenant', plain)
     const about = { group: this.name, tenant: shortTenant(tenant), countMax: 1 }
-    await this.#ask({ type: PacketType.TENANTREQ, ...about, change })
+    await this.#ask({ type: PacketType.TENANTREQ, ...about, change: plain })
   }
 
   /**

@@ -15,12 +15,12 @@ import type {
 } from '@gomq/api'
 import type { GroupSettings, TenantChange, TenantInfo } from '@gomq/protocol'
 import { validateTenantChange } from '@gomq/protocol'
-import { type Time, withoutTemporal } from '../../options/temporal.js'
+import { type TemporalTime, type Time, withoutTemporal } from '../../options/temporal.js'
 import { type AdminCalls, type DryRunOptions, type Outcome, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
 /** A place in the log: its end, its start, an offset, or a time as a `Date` or in milliseconds since 1970. */
-export type Position = 'new' | 'earliest' | Date | { readonly offset: number } | { readonly time: Time }
+export type Position = 'new' | 'earliest' | Date | TemporalTime | { readonly offset: number } | { readonly time: Time }
 
 /** The settings of a group to change. Those that are left out stay as they are. */
 export interface SetGroupOptions extends SomeGroupSettings, CallOptions {
@@ -175,6 +175,6 @@ export class GroupsAdmin {
 
 /** A position as JSON has it. The broker checks it. */
 function logPositionOf(position: Position | undefined): LogPosition | undefined {
-  const time = isDate(position) ? position : withoutTemporal(position as { readonly time?: Time } | undefined)?.time
+  const { time } = withoutTemporal({ time: (position as { readonly time?: Time } | undefined)?.time ?? position })
   return isDate(time) ? { time: time.getTime() } : (position as LogPosition | undefined)
 }

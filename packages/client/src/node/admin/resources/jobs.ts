@@ -17,6 +17,7 @@ import type {
   QueueInfo,
 } from '@gomq/api'
 import type { JobEndOptions } from '../../jobs/job.js'
+import { withoutTemporal } from '../../options/temporal.js'
 import { type AdminCalls, type DryRunOptions, type Outcome, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
@@ -49,7 +50,7 @@ export class JobsAdmin {
   /** Adds up to 1,000 `jobs` to a `queue`: all, or none. */
   async addAll(request: NewJobs & CallOptions): Promise<readonly AddedJob[]> {
     const given = optionsOf(request).jobs!
-    const jobs = Array.isArray(given) ? given.map(withBase64) : given
+    const jobs = Array.isArray(given) ? given.map((job) => withoutTemporal(withBase64(job)) as typeof job) : given
     return (await this.#calls.call('addJobs', {}, { ...request, jobs })).jobs
   }
 
