@@ -69,6 +69,31 @@ test('the compiler and the first save refuse a Set in a checkpoint', async () =>
   }
 })
 
+test.for(['function', 'thread', 'batch'])('a refused checkpoint fails a %s, unless it is caught', async (how) => {
+  const file = join(temporaryDirectory(), 'handler.mjs')
+  const source = `export default async (job) => {
+    const save = job.saveCheckpoint(new Set())
+    if (job.value === 'catches') save.catch(() => {})
+    if (job.value === 'awaits') try { await save } catch {}
+    if (job.value === 'goes on') await job.saveCheckpoint(1)
+    return 'done'
+  }`
+  writeFileSync(file, source)
+  const handler = (await import(file)).default
+  const queue = (await queueWorld()).mq.queue('q')
+  const jobs = await queue.addAll(['catches', 'awaits', 'returns', 'goes on'].map((value) => ({ value })))
+  const worker =
+    how === 'batch'
+      ? queue.work((batch) => Promise.allSettled(batch.map(handler)), { batch: { size: 4 } })
+      : queue.work(how === 'thread' ? file : handler)
+  worker.on('failed', () => {})
+  for (const job of jobs.slice(0, 2)) expect(await job.result()).toBe('done')
+  for (const job of jobs.slice(2)) {
+    await expect(job.result()).rejects.toThrow('checkpoint would not come back as it is (Set)')
+    expect(await job.status()).toMatchObject({ attempt: 1 })
+  }
+})
+
 test.for([LATER, LATER.toInstant()])('a time of Temporal is taken wherever a Date is: %s', async (time) => {
   const { mq } = await queueWorld({ http: true })
   const queue = mq.queue('q')
@@ -79,12 +104,17 @@ test.for([LATER, LATER.toInstant()])('a time of Temporal is taken wherever a Dat
     await queue.add(2, { deliverAt: time }),
     ...(await queue.addAll([{ value: 3, deliverAt: time }])),
   ]
+  const [other] = await admin(mq).jobs.addAll({ queue: 'other', jobs: [{ body: 4, deliverAt: time as never }] })
+  expect((await mq.queue('other').job(other!.id).get()).dueAt).toEqual(later)
   for (const job of jobs) expect((await job.get()).dueAt).toEqual(later)
   expect((await queue.schedule('s', { everyMs: HOUR, startAt: time })).nextRun).toEqual(later)
   expect(await queue.page({ since: time })).toEqual({ jobs: [], total: 0 })
   expect(await queue.counts({ until: time })).toMatchObject({ delayed: 3 })
   expect(await admin(mq).jobs.counts({ since: time as never })).toMatchObject({ delayed: 0 })
   await mq.publish('t', 1, { timestamp: time })
+  await admin(mq).groups.set('g', { filters: ['t'], from: 'earliest' })
+  const seek = (to: Date | typeof time) => admin(mq).groups.seek('g', to, { dryRun: true })
+  expect(await seek(time)).toEqual(await seek(later))
   const read = (from: 'earliest' | { time: typeof time }) => mq.subscribe('t', { from, untilEnd: true })
   expect(await Array.fromAsync(await read('earliest'), (each) => each.timestamp)).toEqual([time.epochMilliseconds])
   expect(await Array.fromAsync(await read({ time }))).toEqual([])
@@ -110,6 +140,9 @@ test('a duration of Temporal is taken wherever milliseconds are', async () => {
     keep: { done: { ms: HOUR_MS } },
     rate: { perMs: HOUR_MS },
   })
+  const shared = mq.queue('shared', { tenants: { inWorkMax: 1 } })
+  await shared.setTenant('a', { rate: rate as never })
+  expect(await shared.tenants({ tenant: 'a' })).toMatchObject([{ rate: { perMs: HOUR_MS } }])
   await expect(job.result({ timeoutMs: Temporal.Duration.from({ microseconds: 1 }) })).rejects.toThrow('1 ms')
 })
 

@@ -16,7 +16,10 @@ export interface PackOptions {
   readonly mendsText?: boolean
   /** For a copy that is only compared: a promise, or an instance with private fields, becomes its public fields. */
   readonly allowsLoss?: boolean
-  /** Whether a part that would arrive as something else is refused, such as a `Set`, which becomes an array. */
+  /**
+   * Whether a part that would arrive as something else is refused, such as a `Set`, which becomes an array. The
+   * outcomes of `Promise.all` and `Promise.allSettled` still pass: `undefined` in an array, and errors.
+   */
   readonly refusesChange?: boolean
 }
 
@@ -154,7 +157,7 @@ class ValueWriter {
     for (let i = 0; i < length; i++) {
       this.#path[depth] = i
       const each = array[i]
-      if (isLeftOut(each)) this.#refuseChange(typeof each, 'use null for no value')
+      if (each !== undefined && isLeftOut(each)) this.#refuseChange(typeof each, 'use null for no value')
       this.#write(isLeftOut(each) ? null : each)
     }
     this.#depth--
@@ -211,7 +214,10 @@ class ValueWriter {
   #writeInstance(value: object): void {
     if (value instanceof WholeFloat) return this.#writeFloat(value.value)
     if (value instanceof OrderedObject) return this.#writeOrdered(value.fields)
-    if (this.#options.refusesChange) this.#checkUnchanged(value)
+    if (this.#options.refusesChange) {
+      if (isError(value)) return this.#writeAllowingChange(value)
+      this.#checkUnchanged(value)
+    }
     const bytes = bytesOf(value)
     if (bytes !== undefined) return this.#writeBytes(bytes)
     const kind = kindOf(value)
@@ -222,8 +228,8 @@ class ValueWriter {
     if (typeof toJSON === 'function') return this.#writeJsonOf(value, toJSON as () => unknown)
     if (kind === 'Map') return this.#writeMap(value as ReadonlyMap<unknown, unknown>)
     if (kind === 'Set') return this.#writeArray([...(value as ReadonlySet<unknown>)])
-    if (kind === 'Error' || value instanceof Error) {
-      const { name, message } = value as Error
+    if (isError(value)) {
+      const { name, message } = value
       return this.#writeFields({ name, message })
     }
     if (kind === 'Number' || kind === 'String' || kind === 'Boolean' || kind === 'BigInt')
@@ -236,6 +242,14 @@ class ValueWriter {
         `is a ${classNameOf(value)}, whose data is not in public fields; send plain data, or give it a toJSON`,
       )
     this.#writeFields(value)
+  }
+
+  /** The `toJSON` of an error may return anything, and the program has not chosen that. */
+  #writeAllowingChange(error: Error): void {
+    const options = this.#options
+    this.#options = { ...options, refusesChange: false }
+    this.#writeInstance(error)
+    this.#options = options
   }
 
   #checkUnchanged(instance: object): void {
@@ -553,6 +567,10 @@ function isLeftOut(value: unknown): boolean {
  */
 function kindOf(value: object): string {
   return Object.prototype.toString.call(value).slice(8, -1)
+}
+
+function isError(value: object): value is Error {
+  return value instanceof Error || kindOf(value) === 'Error'
 }
 
 function classNameOf(instance: object): string {

@@ -20,7 +20,6 @@ const anyValue = fc.anything({
   withMap: true,
   withSet: true,
   withBoxedValues: true,
-  withSparseArray: true,
   values: [
     fc.string({ unit: 'binary' }),
     fc.double(),
@@ -28,8 +27,8 @@ const anyValue = fc.anything({
     fc.oneof(fc.bigInt(-9n, 9n), fc.bigInt(0n, 2n ** 65n)),
     fc.date(),
     fc.uint8Array(),
-    fc.constantFrom(null, undefined, true, '\ud800', Symbol(), () => {}),
-    fc.constantFrom(new Row(), new Cursor(), new URL('a:b'), new Error(), new ArrayBuffer(1), /a/, { toJSON: () => 1 }),
+    fc.constantFrom(null, true, '\ud800', Symbol(), () => {}),
+    fc.constantFrom(new Row(), new Cursor(), new URL('a:b'), new ArrayBuffer(1), /a/, { toJSON: () => 1 }),
   ],
 })
 
@@ -59,9 +58,19 @@ test.for([
   ],
   [[new (class extends Cursor {})()], 'checkpoint[0] would not come back as it is (Object); store plain data'],
   [{ id: 7n }, 'checkpoint.id would not come back as it is (small bigint); store String(it)'],
-  [[1, undefined], 'checkpoint[1] would not come back as it is (undefined); use null'],
+  [[1, () => {}], 'checkpoint[1] would not come back as it is (function); use null'],
+  [[new Error(), new Set()], 'checkpoint[1] would not come back as it is (Set)'],
 ] as const)('a refusal has the path and the cure: %$', ([value, message]) => {
   expect(() => unchanged(value)).toThrow(message)
+})
+
+test('the outcomes of promises are converted as in a payload', async () => {
+  const detailed = Object.assign(new Error(), { toJSON: () => ({ tried: new Set([1]), retry() {} }) })
+  const errors = [new TypeError('bounced'), new DOMException('late', 'TimeoutError'), detailed]
+  const settled = await Promise.allSettled(errors.map((error) => Promise.reject(error)))
+  const reasons = [{ name: 'TypeError', message: 'bounced' }, { name: 'TimeoutError', message: 'late' }, { tried: [1] }]
+  expect(unchanged(settled)).toStrictEqual(reasons.map((reason) => ({ status: 'rejected', reason })))
+  expect(unchanged(await Promise.all([Promise.resolve()]))).toStrictEqual([null])
 })
 
 test('an instance without methods, and a field that is undefined, count as plain data', () => {

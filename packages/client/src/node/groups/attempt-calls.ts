@@ -53,7 +53,7 @@ export interface AttemptCalls {
   /** Releases or postpones the message. */
   requeue(outcome: ReportedOutcome): Promise<void>
   suspend(terms: SuspensionTerms, children: readonly ChildJob[]): Promise<void>
-  /** Notes a call that is meant to settle the message, and may fail to. */
+  /** Notes a call that is meant to settle the message, and may fail to, or a save that was refused. */
   watch(call: WatchedCall<unknown>): void
   /** Wraps the message so that a transaction can acknowledge it. */
   transacted(result?: unknown): TransactedMessage

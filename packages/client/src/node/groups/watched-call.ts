@@ -40,6 +40,31 @@ export class WatchedCall<T> extends Promise<T> {
   }
 }
 
+/** The promise of a save that was refused at once. A job can go on without its save, so `catch` heeds it too. */
+export class RefusedSave extends WatchedCall<never> {
+  #isCaught = false
+
+  static with(error: unknown): RefusedSave {
+    const save = new RefusedSave((_, reject) => reject(error))
+    save.catch(() => {})
+    save.#isCaught = false
+    return save
+  }
+
+  override get isHeeded(): boolean {
+    return this.#isCaught
+  }
+
+  // biome-ignore lint/suspicious/noThenProperty: `await` and `catch` call it
+  override then<A = never, B = never>(
+    onResolved?: ((value: never) => A | PromiseLike<A>) | null,
+    onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
+    this.#isCaught ||= typeof onRejected === 'function'
+    return super.then(onResolved, onRejected)
+  }
+}
+
 /** Makes a call that is meant to settle a message, and whose arguments may be refused. */
 export function unlessRefused(
   attempt: { watch(call: WatchedCall<unknown>): void },

@@ -15,16 +15,17 @@ import {
 import { encodeValue } from '../../session/value-codec.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
-import { unlessRefused } from '../groups/watched-call.js'
+import { RefusedSave, unlessRefused } from '../groups/watched-call.js'
 import { packCheckpoint } from '../jobs/checkpoint.js'
 import { unpacked } from '../jobs/job-results.js'
 import { printAs } from '../jobs/printing.js'
 import { type SuspendOptions, type SuspendWithChildren, splitChildren, suspensionOf } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
-import { isRecord, refuse } from '../options/option-rules.js'
+import { isRecord, refuse, warnOnce } from '../options/option-rules.js'
 import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/updated-payload.js'
 import { type Objects, type Origin, objectsIn, ValueHistory } from '../payload-updates/value-history.js'
 import { silent } from '../subscribing/silent.js'
+import { nextTurn } from '../timer.js'
 import type { Checkpoint } from '../typed/arrived.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
 import { wholeCharacters } from './whole-characters.js'
@@ -171,7 +172,12 @@ export class QueueJob<
    * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, NO_SUCH_JOB
    */
   saveCheckpoint<Saved extends State>(checkpoint: Saved & Checkpoint<Saved>): Promise<void> {
-    return this.#watched(this.#saveCheckpoint(checkpoint))
+    try {
+      if (checkpoint === undefined) refuse('the checkpoint', checkpoint, 'a value, such as the number of the next step')
+      return this.#watched(this.#saveCheckpoint(packCheckpoint(checkpoint)))
+    } catch (error) {
+      return this.#refusedSave(error as Error)
+    }
   }
 
   /**
@@ -282,9 +288,18 @@ export class QueueJob<
     return saving
   }
 
-  async #saveCheckpoint(checkpoint: State): Promise<void> {
-    if (checkpoint === undefined) refuse('the checkpoint', checkpoint, 'a value, such as the number of the next step')
-    await this[internal.calls].saveCheckpoint(packCheckpoint(checkpoint)).finally(() => {
+  /** If the handler ignores the refusal, the job fails when the handler returns. */
+  #refusedSave(error: Error): Promise<void> {
+    const save = RefusedSave.with(error)
+    markRefused(this, error)
+    this[internal.calls].watch(save)
+    // A decision such as `postpone` would hide the refusal.
+    void nextTurn().then(() => save.isHeeded || warnOnce('refused save', `a save was refused: ${error.message}`))
+    return save
+  }
+
+  async #saveCheckpoint(checkpoint: Uint8Array): Promise<void> {
+    await this[internal.calls].saveCheckpoint(checkpoint).finally(() => {
       this.#state = undefined
     })
   }
