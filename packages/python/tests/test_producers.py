@@ -55,12 +55,13 @@ class ProducerTest(unittest.TestCase):
         with self.assertRaisesRegex(gomq.InvalidValueError, '"ttlMs"'):
             new_queue().schedule('nightly', {'cron': '@daily', 'time_zone': 'ttlMs'})
 
-    def test_a_producer_applies_the_settings_that_nobody_has_stated(self):
+    def test_a_producer_warns_once_of_the_settings_that_an_operator_has_stated(self):
         name = uuid.uuid4().hex
         gomq.connect(URL).queue(name).add(1)
         with self.assertNoLogs('gomq'):
             gomq.connect(URL).queue(name, max_attempts=1, tenants={'in_work_max': 2}).add(1)
             gomq.connect(URL).queue(name, in_work_max=3).add_all([1])
+        call('PUT', 'groups', {'name': f'$queues/{name}', 'maxAttempts': 5, 'inWorkMax': 5})
         with self.assertLogs('gomq') as logs:
             for _ in range(3):
                 gomq.connect(URL).queue(name, max_attempts=2, in_work_max=4).add(1)

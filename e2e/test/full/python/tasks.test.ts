@@ -67,10 +67,13 @@ if __name__ == '__main__':
     gomq.work(offers, orders)
 `
 
-test("a parent gets each child's result as the child's task declares it, and a Buffer arrives as bytes", async () => {
+test("a parent gets each child's result as the child's task declares it, and marked bytes arrive", async () => {
   startPythonFile(CHORD_WORKER, { URL: broker.httpUrl })
   await using mq = await connect(broker.url)
-  const prices = ['100.00', '9.90'].map((price) => ({ kind: 'quote', value: { price: Buffer.from(price) } }))
+  const prices = ['100.00', '9.90'].map((price) => ({
+    kind: 'quote',
+    value: { price: { $bytes: Buffer.from(price) } },
+  }))
   const after = await mq.queue('offers').addAll(prices)
   expect(await (await mq.queue('orders').add({}, { kind: 'cheapest', after })).result()).toBe('9.90')
 })
