@@ -60,6 +60,8 @@ export interface MessagesOfGroup {
   readonly inWork: number
   /** The messages that members have, or may have from an earlier leader. Takes a pass over all members. */
   held(): Pick<OffsetRanges, 'has'> | undefined
+  /** The same messages as a list. Takes a pass over all of them. */
+  heldOffsets(): number[]
 
   /** Undefined: it is new, done or dead. @param member  null: the caller knows that no member has it */
   stateOf(offset: number, member?: null): HandedState | undefined

@@ -9,6 +9,10 @@ interface ExclusiveJobsPort {
   readonly parents: JobParents
   /** With pending changes. */
   get(rowId: number): Job | undefined
+  /** Whether the end of the job has committed, and it is not being retried. */
+  hasEnded(rowId: number): boolean
+  /** The committed locks of a job whose death has committed; undefined: it is another job, or had none. */
+  exclusionOfDead(rowId: number): Exclusion | undefined
   /** The row id of the job whose message is at this offset. */
   rowIdAt(offset: number): number
   /** As in {@link Exclusion}; undefined: the job has no key. */
@@ -36,11 +40,16 @@ interface Lock {
 /**
  * The jobs that have suspended with `exclusive`, in the leader's memory. Such a job keeps its key and its `unique` name
  * until it ends. Only the job and its descendants may use them meanwhile, one at a time.
+ *
+ * A dead job has its locks again when it is retried, and while one of its descendants _goes on_: that one is open, and
+ * needs no operator. `RetryLocks` refuses a retry whose locks are in use.
  */
 export class ExclusiveJobs {
   readonly #port: ExclusiveJobsPort
   readonly #locks = new Map<string, Lock>()
-  readonly #byJob = new Map<number, Lock[]>()
+  readonly #byJob = new Map<number, { readonly since: number; readonly locks: readonly Lock[] }>()
+  /** The dead jobs that keep locks, each with descendants that were last seen to go on. */
+  readonly #dead = new Map<number, number[]>()
   /** The reverse of all {@link Lock.namesakes}. */
   readonly #namesakes = new Map<string, Set<number>>()
 
@@ -68,13 +77,40 @@ export class ExclusiveJobs {
   }
 
   /** Gives a job its locks. It must have none. */
-  add({ rowId, attributes: { group }, name }: Job, { keyHash }: Exclusion, orderName?: string): void {
+  add({ rowId, attributes: { group }, name }: Job, { since, keyHash }: Exclusion, orderName?: string): void {
     const locks: Lock[] = []
     if (keyHash !== undefined) locks.push(this.#lock(idOfKey(group, keyHash), group, orderName))
     if (name !== undefined) locks.push(this.#lock(idOfName(group, name), group))
-    for (const lock of locks) lock.holders.push(rowId)
-    this.#byJob.set(rowId, locks)
+    for (const { holders } of locks)
+      holders.splice(holders.findLastIndex((holder) => this.#byJob.get(holder)!.since <= since) + 1, 0, rowId)
+    this.#byJob.set(rowId, { since, locks })
     if (name !== undefined) for (const job of this.#port.withName(group, name)) this.handleOpened(job)
+  }
+
+  /** Like {@link add}, for a new leader. It must know all parents. */
+  restore(job: Job, exclusion: Exclusion): void {
+    this.add(job, exclusion)
+    this.#endIfUnused(job.rowId)
+  }
+
+  /** The dead jobs that get their locks back if these jobs go on. */
+  regainedWith(rowIds: readonly number[]): number[] {
+    return [...this.#withNeeding(rowIds)].filter((rowId) => !this.has(rowId) && this.#port.exclusionOfDead(rowId))
+  }
+
+  /** Must be called when a dead job is retried, or a stalled one goes on. */
+  handleGoingOn(rowId: number): void {
+    for (const keeper of this.regainedWith([rowId])) {
+      this.add(this.#port.get(keeper)!, this.#port.exclusionOfDead(keeper)!)
+      if (this.#port.hasEnded(keeper)) this.#dead.set(keeper, [rowId])
+    }
+  }
+
+  /** Must be called when a job has stalled, or when its end or its forgetting has committed. */
+  handleStopped(rowId: number): void {
+    if (this.has(rowId)) this.#endIfUnused(rowId)
+    if (this.#dead.size === 0) return
+    for (const ancestor of this.withAncestors([rowId])) if (this.#dead.has(ancestor)) this.#endIfUnused(ancestor)
   }
 
   /** Must be called when a job with a name is added or retried. */
@@ -99,8 +135,9 @@ export class ExclusiveJobs {
 
   /** Ends the locks of a job, if it has any. */
   delete(rowId: number): void {
-    const locks = this.#byJob.get(rowId) ?? []
+    const locks = this.#byJob.get(rowId)?.locks ?? []
     this.#byJob.delete(rowId)
+    this.#dead.delete(rowId)
     for (const lock of locks) {
       lock.holders.splice(lock.holders.indexOf(rowId), 1)
       if (lock.holders.length === 0) this.#end(lock)
@@ -111,8 +148,8 @@ export class ExclusiveJobs {
   /** Must be called when a job has new children. They may be waiting for a lock of this job, or of an ancestor. */
   handleSuspended(rowId: number): void {
     if (this.isEmpty) return
-    for (const holder of this.#withAncestors(rowId))
-      for (const lock of this.#byJob.get(holder) ?? []) this.#review(lock, rowId)
+    for (const holder of this.withAncestors([rowId]))
+      for (const lock of this.#byJob.get(holder)?.locks ?? []) this.#review(lock, rowId)
   }
 
   /** Undefined: no job keeps this key of the queue. */
@@ -126,7 +163,7 @@ export class ExclusiveJobs {
   /** The job that keeps this job from using its name; undefined: there is none. */
   holderOfName(job: Job): KeyHolder | undefined {
     const lock = this.#nameLockOf(job)
-    return lock === undefined || this.#withAncestors(job.rowId).has(lock.holders.at(-1)!)
+    return lock === undefined || this.withAncestors([job.rowId]).has(lock.holders.at(-1)!)
       ? undefined
       : this.#holderOf(lock)
   }
@@ -136,11 +173,44 @@ export class ExclusiveJobs {
     this.#nameLockOf(job)!.waiting.push(free)
   }
 
+  /** These jobs, and all that wait for them. */
+  withAncestors(rowIds: readonly number[]): ReadonlySet<number> {
+    const found = new Set(rowIds)
+    for (const each of found) for (const parent of this.#port.parents.parentsOf(each)) found.add(parent)
+    return found
+  }
+
+  /** Like {@link withAncestors}, without the parents that have just ended and still keep their children. */
+  #withNeeding(rowIds: readonly number[]): ReadonlySet<number> {
+    const found = new Set(rowIds)
+    for (const each of found)
+      for (const rowId of this.#port.parents.parentsOf(each)) {
+        const parent = this.#port.get(rowId)
+        if (parent !== undefined && needsChildren(parent)) found.add(rowId)
+      }
+    return found
+  }
+
+  /** A dead job's flow is searched again only when all descendants of the last search have stopped. */
+  #endIfUnused(holder: number): void {
+    const { parents, hasEnded } = this.#port
+    if (!hasEnded(holder)) return void this.#dead.delete(holder)
+    if (this.#port.get(holder)?.stage !== 'dead') return this.delete(holder)
+    const goesOn = (rowId: number) => !hasEnded(rowId) && !parents.isStalled(rowId)
+    let going = this.#dead.get(holder) ?? []
+    // A job leaves the flow when its parent ends, or gets other children.
+    const isStillGoing = (rowId: number) => goesOn(rowId) && this.#withNeeding([rowId]).has(holder)
+    while (going.length > 0 && !isStillGoing(going.at(-1)!)) going.pop()
+    if (going.length === 0) going = Array.from(this.#flowOf(holder), ({ rowId }) => rowId).filter(goesOn)
+    if (going.length === 0) this.delete(holder)
+    else this.#dead.set(holder, going)
+  }
+
   #holderOf({ holders, group }: Lock): KeyHolder {
     const rowId = holders.at(-1)!
     return {
       rowId: rowId,
-      allows: (offset) => this.#withAncestors(this.#port.rowIdAt(offset)).has(rowId),
+      allows: (offset) => this.withAncestors([this.#port.rowIdAt(offset)]).has(rowId),
       allowed: () => this.#messagesOfFlow(rowId, group),
     }
   }
@@ -169,24 +239,30 @@ export class ExclusiveJobs {
       this.#port.reviewKey(group, orderName, root === undefined ? [] : this.#messagesOfFlow(root, group))
   }
 
-  #withAncestors(rowId: number): ReadonlySet<number> {
-    const found = new Set([rowId])
-    for (const each of found) for (const parent of this.#port.parents.parentsOf(each)) found.add(parent)
-    return found
-  }
-
   /** The messages that a job and its descendants have in a queue. */
   #messagesOfFlow(root: number, group: string): number[] {
+    const isQueued = ({ stage, attributes }: Job) => stage === 'queued' && attributes.group === group
+    return [...this.#flowOf(root)].filter(isQueued).map(({ offset }) => offset)
+  }
+
+  /** A job and its descendants, as far as they are open or dead. */
+  *#flowOf(root: number): Generator<Job> {
     const flow = new Set([root])
-    const offsets: number[] = []
     for (const rowId of flow) {
       const job = this.#port.get(rowId)
       if (job === undefined || !needsChildren(job)) continue
-      if (job.stage === 'queued' && job.attributes.group === group) offsets.push(job.offset)
+      yield job
       for (const child of job.wait?.after ?? []) flow.add(child)
     }
-    return offsets
   }
+}
+
+/** Names the locks that a job needs. */
+export function idsOfLocks({ attributes: { group }, name }: Job, keyHash: number | undefined): string[] {
+  return [
+    ...(keyHash === undefined ? [] : [idOfKey(group, keyHash)]),
+    ...(name === undefined ? [] : [idOfName(group, name)]),
+  ]
 }
 
 /** Names the lock of a key. */

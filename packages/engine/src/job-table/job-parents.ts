@@ -37,11 +37,20 @@ export class JobParents {
   readonly #parentsByChild = new Map<number, number | Set<number>>()
   /** By group, the parents that have a child in `failed`. */
   readonly #withFailedChild = new Map<string, Set<number>>()
+  readonly #handleStalled: (rowId: number, isStalled: boolean) => void
   /** The lengths of `after` of all parents that are not dead. */
   #openReferences = 0
 
-  /** @param hasEnded  whether the end of a job has committed, and it is not being retried */
-  constructor(state: CommittedState, hasEnded: (rowId: number) => boolean) {
+  /**
+   * @param hasEnded  whether the end of a job has committed, and it is not being retried
+   * @param handleStalled  called when {@link isStalled} has changed
+   */
+  constructor(
+    state: CommittedState,
+    hasEnded: (rowId: number) => boolean,
+    handleStalled: (rowId: number, isStalled: boolean) => void,
+  ) {
+    this.#handleStalled = handleStalled
     this.#state = state
     this.#hasEnded = hasEnded
   }
@@ -213,7 +222,9 @@ export class JobParents {
     const wasStalled = parent.isStalled
     const mayStall = this.#withFailedChild.size > 0 && job.stage !== 'delayed' && job.attempt === 0
     parent.isStalled = mayStall && this.waits(job) && !this.#hasMovingChild(parent, this.#hasEnded)
-    return parent.isStalled === wasStalled ? NO_JOBS : this.parentsOf(job.rowId)
+    if (parent.isStalled === wasStalled) return NO_JOBS
+    this.#handleStalled(job.rowId, parent.isStalled)
+    return this.parentsOf(job.rowId)
   }
 
   /** Must be called when a step of a job has committed, or its forgetting. @returns the parents to review */

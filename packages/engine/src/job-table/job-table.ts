@@ -129,10 +129,19 @@ export class JobTable {
     this.events = events
     this.stored = stored
     this.#groups = state.groups
-    this.parents = new JobParents(state, (rowId) => this.hasEnded(rowId))
+    this.parents = new JobParents(
+      state,
+      (rowId) => this.hasEnded(rowId),
+      (rowId, isStalled) => (isStalled ? this.exclusive.handleStopped(rowId) : this.exclusive.handleGoingOn(rowId)),
+    )
     this.exclusive = new ExclusiveJobs({
       parents: this.parents,
       get: (rowId) => (this.isPending(rowId) ? this.#pending.get(rowId)!.job : stored.get(rowId)),
+      hasEnded: (rowId) => this.hasEnded(rowId),
+      exclusionOfDead: (rowId) => {
+        const exclusion = stored.suspensions.exclusions.get(rowId)
+        return exclusion && stored.get(rowId)!.stage === 'dead' && this.get(rowId) ? exclusion : undefined
+      },
       rowIdAt: (offset) => stored.rowIdAt(offset),
       keyHashOf: (rowId) => this.keyHashOf(rowId),
       withName: (group, name) => this.withName(group, name),
@@ -442,7 +451,10 @@ export class JobTable {
       this.#outbox.jobsMeasured?.(job.attributes.group, next.state, 1)
       this.events.handleEnded(next)
     } else this.states.set(next)
-    return this.#expect(job.rowId, next, this.#pending.get(job.rowId)?.id)
+    const pending = this.#expect(job.rowId, next, this.#pending.get(job.rowId)?.id)
+    if (job.stage === 'dead' && isOpen(next) && this.stored.suspensions.exclusions.size > 0)
+      this.exclusive.handleGoingOn(job.rowId)
+    return pending
   }
 
   #expect(rowId: number, job: Job | undefined, id: string | undefined, last?: Job): PendingJob {

@@ -508,11 +508,14 @@ export class Listing {
     return keptSurplus(this.#context, name, keep, oldBefore)
   }
 
-  /** By the offsets of their messages, the ids of the dead parents and children among some messages of a group. */
+  /** By their offsets, the ids of the dead parents, children and exclusive jobs among some messages of a group. */
   flowJobsAmong(name: string, offsets: readonly number[]): Map<number, string> {
     const { stored, parents } = this.#context.jobs
-    const jobs = parents.heldCount === 0 ? [] : offsets.flatMap((offset) => stored.ofMessage(name, offset) ?? [])
-    const inFlows = jobs.filter(({ rowId, stage, wait }) => stage === 'dead' && (wait || parents.isHeld(rowId)))
+    const { exclusions } = stored.suspensions
+    if (parents.heldCount + exclusions.size === 0) return new Map()
+    const inFlows = offsets
+      .flatMap((offset) => stored.ofMessage(name, offset) ?? [])
+      .filter(({ rowId, stage, wait }) => stage === 'dead' && (wait || parents.isHeld(rowId) || exclusions.has(rowId)))
     return new Map(inFlows.map(({ rowId, offset }) => [offset, stored.idOf(rowId)!]))
   }
 

@@ -2,14 +2,20 @@ import { isOpen, isWaiting, type Row } from './row.js'
 
 /**
  * Whether a job waits for itself, through children and through the keys and names that exclusive jobs keep.
+ * @param keepers  the jobs that keep their keys and names
  * @param isBefore  compares the places of two jobs in the queue
  */
-export function waitsForItself(start: Row, all: readonly Row[], isBefore: (a: Row, b: Row) => boolean): boolean {
+export function waitsForItself(
+  start: Row,
+  all: readonly Row[],
+  keepers: readonly Row[],
+  isBefore: (a: Row, b: Row) => boolean,
+): boolean {
   // A dead job may be retried.
   const rows = all.filter((row) => isOpen(row) || row.state === 'dead')
   const flowOf = (root: Row) => reachedFrom([root], (row) => rows.filter(({ id }) => row.after?.includes(id)))
   const keepersOf = (row: Row, what: 'key' | 'unique') =>
-    rows.filter((each) => each.exclusiveNumber && row[what] !== undefined && each[what] === row[what])
+    keepers.filter((each) => row[what] !== undefined && each[what] === row[what])
   const against = (row: Row, what: 'key' | 'unique') => {
     const lenders = keepersOf(row, what).filter((keeper) => flowOf(keeper).has(row))
     return keepersOf(row, what).filter((keeper) => lenders.every((by) => by.exclusiveNumber! < keeper.exclusiveNumber!))

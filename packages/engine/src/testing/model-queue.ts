@@ -191,10 +191,16 @@ export class ModelQueue implements QueueCalls {
     return resumed?.turn === this.now.turn - 1
   }
 
-  /** A suspended job may find its key taken. It waits for the key until the broker has stored the other job's end. */
-  #awaitsKey({ backBy, key }: Row): boolean {
+  /**
+   * A suspended job may find its key taken, and so may any job by an older one that was retried. It waits for the key
+   * until the broker has stored the other job's end.
+   */
+  #awaitsKey(row: Row): boolean {
     const hasJustEnded = (other: Row) => other.hasRun && !isOpen(other) && other.ended!.turn === this.now.turn - 1
-    return backBy === 'suspension' && key !== undefined && this.rows.some((row) => row.key === key && hasJustEnded(row))
+    const couldPass = (other: Row) => row.backBy === 'suspension' || (other.queued && this.#isBefore(other, row))
+    return (
+      row.key !== undefined && this.rows.some((each) => each.key === row.key && hasJustEnded(each) && couldPass(each))
+    )
   }
 
   /** A new leader gives a probe again that the last one has given. */
@@ -255,11 +261,15 @@ export class ModelQueue implements QueueCalls {
 
   /** The suspended job that keeps this one from using its key or name. Its descendants may use both. */
   #keeperOf(row: Row, what: 'key' | 'unique'): Row | undefined {
-    const keepers = this.rows.filter(
-      (each) => each.exclusiveNumber && row[what] !== undefined && each[what] === row[what],
-    )
+    const keepers = this.rows.filter((each) => row[what] !== undefined && each[what] === row[what] && this.#keeps(each))
     const [last] = withLeast(keepers, (each) => -each.exclusiveNumber!)
     return last && !this.#withAncestors(row).includes(last) ? last : undefined
+  }
+
+  /** Whether a job keeps its key and name now. A dead one does while a descendant goes on. */
+  #keeps(row: Row): boolean {
+    if (!row.exclusiveNumber || isOpen(row)) return Boolean(row.exclusiveNumber)
+    return this.rows.some((each) => this.#goesOn(each) && this.#withAncestors(each).includes(row))
   }
 
   /** A job that waits for a kept name lets the keeper's descendants use its key. So do the jobs behind it. */
@@ -387,7 +397,8 @@ export class ModelQueue implements QueueCalls {
     const isExclusive = Boolean(exclusive ?? row.exclusiveNumber ?? row.unique)
     const suspended: Row = { ...row, after, exclusiveNumber: isExclusive ? this.#exclusions + 1 : undefined }
     const planned = this.rows.map((each) => (each === row ? suspended : each))
-    if (mustChoose || waitsForItself(suspended, planned, (a, b) => this.#isBefore(a, b))) {
+    const keepers = planned.filter((each) => this.#keeps(each))
+    if (mustChoose || waitsForItself(suspended, planned, keepers, (a, b) => this.#isBefore(a, b))) {
       this.rows = rows
       refuse('INVALID_ARGUMENT')
     }
@@ -474,6 +485,7 @@ export class ModelQueue implements QueueCalls {
     const failsParent = this.#parentsOf(row).some((each) => each.onChildFailure === 'fail' && [row, each].some(isOpen))
     const leavesFlow = action === 'remove' && !row.isRunning && isStopping && !failsParent
     if (!leavesFlow && !this.#allows(action, row)) refuse('WRONG_JOB_STATE')
+    if (action === 'retry' && this.#withFreeLocks([row]).length === 0) refuse('WRONG_JOB_STATE')
     const below = withChildren ? this.#descendantsOf(row) : []
     this.#change(action, row)
     if (leavesFlow) this.#forget(row)
@@ -493,7 +505,9 @@ export class ModelQueue implements QueueCalls {
   startOver(id: number): void {
     const row = this.#row(id)
     if (row.wasSuspended && this.#isRetriable(row)) {
+      if (this.#withFreeLocks([row], () => [row]).length === 0) refuse('WRONG_JOB_STATE')
       this.#retry(row)
+      row.exclusiveNumber = undefined
       Object.assign(row, { state: 'queued', after: [], onChildFailure: undefined, hasErasedChild: false })
       this.#requeue(Object.assign(row, { wasSuspended: false, losses: 0, returns: 0 }), 0)
     } else this.change('retry', id)
@@ -527,6 +541,33 @@ export class ModelQueue implements QueueCalls {
     return [...new Set([...blocked, ...this.#failedChildrenOf(row)].flatMap((child) => this.#retriedWith(child))), row]
   }
 
+  /**
+   * Those of the dead jobs whose retry finds its locks free. It gives the retried jobs and their dead ancestors their
+   * keys and names back. Of two retries that need one, the first gets it. None may close a cycle.
+   */
+  #withFreeLocks(chosen: readonly Row[], flowOf = (row: Row) => this.#retriedWith(row)): Row[] {
+    const before = this.rows.filter((row) => this.#keeps(row))
+    const deadOf = (row: Row) => flowOf(row).filter(({ state }) => state === 'dead')
+    const regainedWith = (row: Row) =>
+      this.#withAncestors(row).filter((each) => each.exclusiveNumber && !before.includes(each))
+    let keepers = before
+    const accepted = chosen.filter((root) => {
+      const claims = [...keepers]
+      for (const row of deadOf(root))
+        for (const keeper of regainedWith(row).filter((each) => !claims.includes(each))) {
+          const isStranger = (other: Row) =>
+            !this.#withAncestors(row).includes(other) && !this.#withAncestors(other).includes(keeper)
+          const users = [...this.#running(), ...claims.filter(isStranger)]
+          if (users.some((other) => shareLock(keeper, other))) return false
+          claims.push(keeper)
+        }
+      keepers = claims
+      return true
+    })
+    const isInCycle = (row: Row) => waitsForItself(row, this.rows, keepers, (a, b) => this.#isBefore(a, b))
+    return accepted.filter((root) => !deadOf(root).flatMap(regainedWith).some(isInCycle))
+  }
+
   #mayRunAgain(row: Row): boolean {
     return !row.hasErasedChild && (isOpen(row) || this.#isRetriable(row))
   }
@@ -542,6 +583,7 @@ export class ModelQueue implements QueueCalls {
     if (row.state === 'dead' && delayMs !== undefined) {
       const below = this.#retriedWith(row).slice(0, -1)
       if (row.hasErasedChild || !below.every((each) => this.#mayRunAgain(each))) refuse('WRONG_JOB_STATE')
+      if (this.#withFreeLocks([row]).length === 0) refuse('WRONG_JOB_STATE')
       for (const each of below) if (each.state === 'dead') this.#retry(each)
     }
     const hasOtherPriority = priority !== undefined && priority !== row.priority
@@ -582,9 +624,10 @@ export class ModelQueue implements QueueCalls {
       return this.list(filter, true).filter(({ id }) => this.cancel(id)).length
     }
     let count = 0
-    const chosen = this.list(filter, true).map(({ id }) => id)
+    let chosen = this.list(filter, false).map(({ id }) => this.#row(id))
+    if (action === 'retry') chosen = this.#withFreeLocks(chosen.filter((row) => this.#allows(action, row)))
     for (const row of this.#parentsFirst) {
-      if (!chosen.includes(row.id) || !this.#allows(action, row)) continue
+      if (!chosen.includes(row) || !this.#allows(action, row)) continue
       count += action === 'retry' ? this.#retriedWith(row).filter(({ state }) => state === 'dead').length : 1
       this.#change(action, row)
     }
@@ -861,11 +904,8 @@ export class ModelQueue implements QueueCalls {
   #end(row: Row, state: JobState, more: Partial<Row> = {}): void {
     this.#noteFinished(row)
     if (state !== 'cancelled') this.#quotas.keep(row)
-    Object.assign(
-      row,
-      { state, backBy: undefined, exclusiveNumber: undefined, ended: { ...this.now, number: ++this.#ends } },
-      more,
-    )
+    if (state !== 'dead') row.exclusiveNumber = undefined
+    Object.assign(row, { state, backBy: undefined, ended: { ...this.now, number: ++this.#ends } }, more)
     this.#publish(state === 'done' ? 'completed' : state, row)
     this.#lastStep = this.now
   }
@@ -972,6 +1012,10 @@ export class ModelQueue implements QueueCalls {
 /** Whether a job keeps its `dedupeId` beyond `dedupeMs`, and can be replaced. A suspended one has started its work. */
 function holdsId(row: Row): boolean {
   return isEarly(row) && !row.hasSuspended
+}
+
+function shareLock(a: Row, b: Row): boolean {
+  return (a.key !== undefined && a.key === b.key) || (a.unique !== undefined && a.unique === b.unique)
 }
 
 /** Without the jitter, which may shorten a backoff by half. */

@@ -65,7 +65,10 @@ export interface Row extends NewJob {
   resumed?: Moment
   /** How often it has suspended only for delayed children. */
   polls?: number
-  /** Set while it keeps its key and name through suspensions. Of several such jobs, the highest number decides. */
+  /**
+   * Set if it keeps its key and name through suspensions, also while it is dead. Of several such jobs, the highest
+   * number decides.
+   */
   exclusiveNumber?: number | undefined
   /** The children that only stand in for a duplicate. */
   borrowed?: number[]

@@ -58,12 +58,14 @@ export class Comparison {
   /** See {@link compare}. */
   readonly appliedRules: Rule[] = []
   readonly #model: ModelQueue
+  readonly #hasTinyLimits: boolean
   readonly #engine: EngineQueue
   readonly #added: NewJob[] = []
   /** By job id, what its latest attempt has charged. */
   readonly #totals = new Map<number, number>()
 
   constructor({ settings, hasTinyLimits }: Program) {
+    this.#hasTinyLimits = hasTinyLimits
     const limits = hasTinyLimits ? TINY_LIMITS : {}
     this.#engine = new EngineQueue(settings, limits)
     this.#model = new ModelQueue(
@@ -184,8 +186,14 @@ export class Comparison {
 
   /** Only a suspension is checked for a cycle of kept keys, and an import or a late job can close one too. */
   #cancelKeeper(): void {
-    const keeper = this.#model.rows.find(({ exclusiveNumber }) => exclusiveNumber)
+    const keeper = this.#model.rows.find((row) => row.exclusiveNumber && isOpen(row))
     if (keeper !== undefined) this.#both('cancel', keeper.id)
+  }
+
+  /** Of two dead flows that need one lock, the older gets it only if one step of a bulk retry has both. */
+  #racesForLocks(): boolean {
+    const keepers = this.#model.rows.filter(({ state, exclusiveNumber }) => state === 'dead' && exclusiveNumber)
+    return this.#hasTinyLimits && keepers.length > 1
   }
 
   #removeFailedChildren(): void {
@@ -249,6 +257,7 @@ export class Comparison {
         // It takes several turns, in which a worker could get a job.
         engine.stopIdleWorker()
         if (step.action === 'remove' && this.#racesWithKeep(step.filter)) return
+        if (step.action === 'retry' && this.#racesForLocks()) return
         return this.#both('changeAll', step.action, this.#filterOf(step.filter))
       case 'update':
         return this.#update(

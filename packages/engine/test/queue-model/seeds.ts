@@ -12,6 +12,7 @@ import {
   longJobPrograms,
   loopPrograms,
   programs,
+  retriedExclusivePrograms,
   sqsPrograms,
   waitingPrograms,
 } from './steps.js'
@@ -36,6 +37,7 @@ export function testSeeds(first: number, count: number): void {
   test.for(seeds)('it does so with suspended jobs: GOMQ_SEED=%i', (seed) => check(seed, waitingPrograms, 6))
   test.for(seeds)('it does so with flows that fail: GOMQ_SEED=%i', (seed) => check(seed, failingFlowPrograms, 4))
   test.for(seeds)('it does so with kept keys: GOMQ_SEED=%i', (seed) => check(seed, exclusivePrograms, 6))
+  test.for(seeds)('it does so with retried keepers: GOMQ_SEED=%i', (seed) => check(seed, retriedExclusivePrograms, 4))
   test.for(seeds)('it does so with imported jobs: GOMQ_SEED=%i', (seed) => check(seed, importPrograms, 3))
   test.for(seeds)('it does so with HTTP workers: GOMQ_SEED=%i', (seed) => check(seed, httpPrograms, 6))
   test.for(seeds)('it does so with charges: GOMQ_SEED=%i', (seed) => check(seed, costPrograms, 4))

@@ -372,9 +372,45 @@ export const exclusivePrograms: fc.Arbitrary<Program> = record<Program>({
   hasTinyLimits: fc.boolean(),
 })
 
+const dying = stepOf('work', { job, outcome: record({ is: of('dead'), error }) })
+const keeper = of<JobPlan[]>({ key: 'a' }, { key: 'a' }, { key: 'b' }, { unique: 'a', uniqueWhile: 'waiting' })
+const addingKeeper = stepOf('add', { jobs: fc.tuple(keeper) })
+const keeping = stepOf('suspend', {
+  job,
+  jobs: fc.array(fc.oneof(of({}), keeper), { minLength: 1, maxLength: 2 }),
+  others: of([]),
+  onChildFailure: of('fail', 'fail', 'fail', 'wait'),
+  checkpoint: of(undefined),
+  exclusive: of(true),
+})
+const failedKeeper = fc
+  .tuple(addingKeeper, fc.array(keeping, { minLength: 1, maxLength: 2 }), dying, dying)
+  .map((steps) => steps.flat())
+const retriedStep = weighted(
+  [4, rivalStep],
+  [3, addingKeeper],
+  [2, fc.oneof(keeping, dying)],
+  [2, stepOf('startWorker')],
+  [4, stepOf('change', { action: of('retry'), job })],
+  [1, stepOf('changeAll', { action: of('retry'), filter: of({ states: ['dead'] }) })],
+  [1, fc.oneof(stepOf('update', { job, update }), stepOf('startOver', { job }))],
+)
+
+/** Random programs that begin with dead exclusive flows, and retry them among other jobs with their keys and names. */
+export const retriedExclusivePrograms: fc.Arbitrary<Program> = record<Program>({
+  steps: fc
+    .tuple(
+      fc.array(failedKeeper, { minLength: 1, maxLength: 3 }),
+      fc.array(retriedStep, { maxLength: 25, size: 'max' }),
+    )
+    .map((steps) => steps.flat(2)),
+  settings: record<Settings>({ ...SETTINGS, maxAttempts }),
+  hasTinyLimits: fc.boolean(),
+})
+
 const importedJob = someOf<JobPlan>(2, [record({ after }), record({ ttlMs: ms }), record({ delayMs: ms })])
 
-/** The same, and an import adds jobs that keep their keys and names already. */
+/** Like {@link exclusivePrograms}, and an import adds jobs that keep their keys and names already. */
 export const importPrograms: fc.Arbitrary<Program> = fc
   .tuple(exclusivePrograms, fc.array(importedJob, { minLength: 5, maxLength: 5 }))
   .map(([{ steps, ...program }, plans]) => {

@@ -1,4 +1,4 @@
-import { groupOfQueue, jobTopicOf, PacketType } from '@gomq/protocol'
+import { GomqError, groupOfQueue, jobTopicOf, PacketType } from '@gomq/protocol'
 import { batchOf } from './client-batch.js'
 import type { Handed } from './group-bench.js'
 import { CALLER, idOf, numberOf } from './job-bench.js'
@@ -22,7 +22,7 @@ export interface FlowWait {
   readonly after: readonly number[]
   readonly exclusive?: boolean
   /** Null: the job runs although a child has failed. */
-  readonly onChildFailure?: 'wait' | null
+  readonly onChildFailure?: 'wait' | 'fail' | null
 }
 
 /** Two queues, each with a worker that takes every job. A failed child lets its parent wait. */
@@ -81,9 +81,12 @@ export class FlowBench extends QueueBench {
     this.settle(job.worker, [job], outcome)
   }
 
-  retry(id: number): void {
+  /** @returns its refusal */
+  retry(id: number, clearsCheckpoint = false): string | undefined {
     const { group } = this.state.jobs.get(this.state.jobs.rowIdOf(idOf(id))!)!.attributes
-    this.ask(({ jobCommands }, reply) => jobCommands.retry(OPERATOR, { group, id: idOf(id), name: null }, reply))
+    const address = { group, id: idOf(id), name: null }
+    const [answer] = this.ask(({ jobCommands }, reply) => jobCommands.retry(OPERATOR, address, reply, clearsCheckpoint))
+    return answer instanceof GomqError ? `${answer.code} ${answer.message}` : undefined
   }
 
   /** The ids of the jobs that are not done. */

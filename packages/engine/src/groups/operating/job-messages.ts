@@ -3,6 +3,7 @@ import { type JobDefaults, type JobHolder, type ListedWorker, type PinChange, qu
 import { checkSetsGroup, isTeamOf } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
+import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { WorkerRun } from '../../job-table/job-port.js'
 import { isForDisk } from '../../job-table/job-port.js'
@@ -69,6 +70,10 @@ export class JobMessages implements MessagesOfGroup {
 
   held(): Pick<OffsetRanges, 'has'> | undefined {
     return this.#coordinator?.holders.heldLookup
+  }
+
+  heldOffsets(): number[] {
+    return [...offsetsOf(this.#coordinator?.holders.held.toArray() ?? [])]
   }
 
   stateOf(offset: number, member?: null): HandedState | undefined {

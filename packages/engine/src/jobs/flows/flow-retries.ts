@@ -11,6 +11,7 @@ import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { CommandWaits } from '../operating/command-waits.js'
 import { whyDiscarded } from '../operating/job-refusals.js'
 import { DROPPED_CHILDREN_TEXT, ERASED_CHILD_TEXT } from './child-failure.js'
+import { type LockConflict, RetryLocks } from './retry-locks.js'
 
 /** What a retry of some dead jobs does. */
 export interface RetryPlan {
@@ -52,12 +53,34 @@ export class FlowRetries {
     this.#waits = waits
   }
 
-  /** Finds the messages that a retry of these jobs reaches, and whose `ttlMs` has passed. Only a read shows that. */
-  findExpired(chosen: readonly JobRow[], then: (expired: ReadonlySet<number> | GomqError) => void): void {
+  /**
+   * Learns what {@link plan} needs and the rows do not tell: which jobs workers have, and whose `ttlMs` has passed.
+   * @param then  gets the expired messages that a retry of these jobs reaches
+   */
+  prepare(chosen: readonly JobRow[], then: (expired: ReadonlySet<number> | GomqError) => void): void {
+    const dead = this.#deadOf(chosen)
+    const locked = this.queuesWithLocks(dead)
+    // Nothing may wait between the check of the locks and the retry, so the queues of the children are loaded too.
+    const groups = new Set(locked.length === 0 ? [] : [...locked, ...dead.map(({ attributes }) => attributes.group)])
+    this.#waits.whenAllSure([...groups], true, () => this.#findExpired(dead, then))
+  }
+
+  /** The queues in which the retry of these jobs takes locks. They must be ready for {@link plan}. */
+  queuesWithLocks(retried: readonly JobRow[]): string[] {
+    const { jobs } = this.#context
+    const keepers = jobs.exclusive.regainedWith(retried.map(({ rowId }) => rowId))
+    return keepers.map((rowId) => jobs.get(rowId)!.attributes.group)
+  }
+
+  /** Why a dead job cannot have the locks of its flow now, if it is retried without its children; undefined: it can. */
+  lockRefusalOf(principal: Principal, job: JobRow): GomqError | undefined {
+    const conflict = RetryLocks.conflictsOf(this.#context.jobs, this.#groups, [job]).get(job.rowId)
+    return conflict && this.#refusalOfConflict(principal, job, conflict).error()
+  }
+
+  #findExpired(dead: readonly JobRow[], then: (expired: ReadonlySet<number> | GomqError) => void): void {
     const { state, delivery } = this.#context
-    const offsets = this.#membersOf(chosen).flatMap(({ job }) =>
-      job.stage === 'dead' && state.jobs.ttlMsOf(job) > 0 ? job.offset : [],
-    )
+    const offsets = dead.flatMap((job) => (state.jobs.ttlMsOf(job) > 0 ? job.offset : []))
     const hasExpired = (batch: Uint8Array) => isExpired(batch, delivery.nowMs)
     this.#reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) =>
       then(error ?? new Set(offsets.filter((offset) => kept.get(offset) ?? !damaged.has(offset)))),
@@ -68,8 +91,8 @@ export class FlowRetries {
   retryBelow(principal: Principal, rowId: number, then: (refusal?: GomqError) => void): void {
     const { jobs, state } = this.#context
     const job = jobs.get(rowId)
-    if (job?.stage !== 'dead' || job.wait === undefined || whyDiscarded(state, job) !== undefined) return then()
-    this.findExpired([job], (expired) => {
+    if (job?.stage !== 'dead' || whyDiscarded(state, job) !== undefined) return then()
+    this.prepare([job], (expired) => {
       if (expired instanceof GomqError) return then(expired)
       const { retried, refused } = this.plan(principal, [job], expired)
       if (refused.length > 0) return then(refused[0]!.error())
@@ -95,14 +118,19 @@ export class FlowRetries {
       const obstacle = own ?? this.#lackOfChildren(job) ?? below
       if (obstacle !== undefined) obstacles.set(job.rowId, obstacle)
     }
-    const taken = checked.difference(obstacles)
+    const oldestFirst = chosen.filter(({ rowId }) => !obstacles.has(rowId)).sort((a, b) => a.rowId - b.rowId)
+    const { jobs } = this.#context
+    const conflicts = RetryLocks.conflictsOf(jobs, this.#groups, oldestFirst, (job) => this.#deadOf([job]))
+    const taken = checked.difference(obstacles).difference(conflicts)
     for (const { job, children } of members.toReversed())
       if (taken.has(job.rowId)) for (const child of children) taken.add(child)
     return {
       retried: members.flatMap(({ job }) => (job.stage === 'dead' && taken.has(job.rowId) ? job : [])),
-      refused: chosen.flatMap((job) =>
-        obstacles.has(job.rowId) ? this.#refusalOf(principal, job, obstacles.get(job.rowId)!) : [],
-      ),
+      refused: chosen.flatMap((job) => {
+        const [obstacle, conflict] = [obstacles.get(job.rowId), conflicts.get(job.rowId)]
+        if (obstacle !== undefined) return this.#refusalOf(principal, job, obstacle)
+        return conflict === undefined ? [] : this.#refusalOfConflict(principal, job, conflict)
+      }),
     }
   }
 
@@ -116,7 +144,7 @@ export class FlowRetries {
   }
 
   /**
-   * Retries the jobs of a plan, except those that have moved on meanwhile.
+   * Retries the jobs of a plan, except those that have moved on meanwhile, or whose locks another job has taken.
    * @param finish  gets the jobs of the last portion, which are retried in memory, and must flush them at once
    */
   run(retried: readonly JobRow[], finish: (last: readonly JobRow[]) => void, from = 0): void {
@@ -124,16 +152,22 @@ export class FlowRetries {
     const to = from + JOBS_CHANGED_AT_ONCE
     const portion = retried.slice(from, to)
     this.#waits.whenAllReady([...new Set(portion.map(({ attributes }) => attributes.group))], () => {
-      const dead = portion
+      const left = portion
         .flatMap(({ rowId }) => (jobs.isPending(rowId) ? [] : (jobs.get(rowId) ?? [])))
         .filter((job) => job.stage === 'dead' && this.whyGone(job) === undefined)
-        .sort((a, b) => a.rowId - b.rowId)
+      const conflicts = RetryLocks.conflictsOf(jobs, this.#groups, left)
+      const dead = left.filter(({ rowId }) => !conflicts.has(rowId)).sort((a, b) => a.rowId - b.rowId)
       for (const [group, own] of Map.groupBy(dead, ({ attributes }) => attributes.group))
         this.#groups.of(group).revive(own.map(({ offset }) => offset))
       if (to >= retried.length) return finish(dead)
       this.#groups.flush()
       queue.whenCommitted(() => this.run(retried, finish, to))
     })
+  }
+
+  /** The dead ones among these jobs and the descendants that stop them. Each comes after its children. */
+  #deadOf(chosen: readonly JobRow[]): JobRow[] {
+    return this.#membersOf(chosen).flatMap(({ job }) => (job.stage === 'dead' ? job : []))
   }
 
   /** Each comes after its children. A flow may be too deep for recursion. */
@@ -181,6 +215,12 @@ export class FlowRetries {
     const about = (name: string) => (job.rowId === chosen.rowId ? why : `${name} of its flow cannot be retried: ${why}`)
     const name = maySeeJob(principal, job.attributes) ? `the job ${this.#context.jobs.idOf(job.rowId)}` : 'a job'
     return { job: chosen, reason: about('a job'), error: () => new GomqError(code, about(name)) }
+  }
+
+  #refusalOfConflict(principal: Principal, job: JobRow, { why, rival }: LockConflict): RetryPlan['refused'][number] {
+    const { jobs } = this.#context
+    const named = maySeeJob(principal, jobs.get(rival)!.attributes) ? ` (${jobs.idOf(rival)})` : ''
+    return { job, reason: why, error: () => new GomqError('WRONG_JOB_STATE', why + named) }
   }
 }
 

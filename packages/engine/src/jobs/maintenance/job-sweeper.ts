@@ -136,8 +136,8 @@ export class JobSweeper implements Timed, TableWatcher {
       const job = jobs.get(rowId)!
       if (needsChildren(job)) this.#parts.parents.register(rowId, job.wait!, job.attributes.group)
     }
-    for (const [rowId, exclusion] of [...jobs.suspensions.exclusions].sort(([, a], [, b]) => a.since - b.since))
-      this.#context.jobs.exclusive.add(jobs.get(rowId)!, exclusion)
+    for (const [rowId, exclusion] of jobs.suspensions.exclusions)
+      this.#context.jobs.exclusive.restore(jobs.get(rowId)!, exclusion)
     this.hasFiledAll = jobs.count === 0
     if (jobs.count > 0) this.#sweeps.set(FIRST_SWEEP, allRowIds(jobs))
   }
@@ -237,7 +237,7 @@ export class JobSweeper implements Timed, TableWatcher {
       case 'jobsChanged':
         for (const { rowId } of record.changes) this.#handleChanged(jobs.committed(rowId))
         if (!jobs.exclusive.isEmpty)
-          for (const { rowId, stage } of record.changes) if (isJobEnd(stage)) jobs.exclusive.delete(rowId)
+          for (const { rowId, stage } of record.changes) if (isJobEnd(stage)) jobs.exclusive.handleStopped(rowId)
         if (jobs.parents.heldCount > 0) for (const { rowId } of record.changes) this.#checkParents(rowId)
         if (state.jobs.checkpoints.byRowId.size > 0)
           for (const { rowId } of record.changes) this.#rereadForCheckpoint(rowId)
@@ -253,6 +253,7 @@ export class JobSweeper implements Timed, TableWatcher {
         return void jobs.addToList(jobs.committed(record.rowId)!)
       case 'jobsForgotten':
         if (jobs.parents.heldCount > 0) for (const rowId of record.rowIds) this.#checkParents(rowId)
+        if (!jobs.exclusive.isEmpty) for (const rowId of record.rowIds) jobs.exclusive.handleStopped(rowId)
         return this.#kept.handleForgotten(record.rowIds)
       case 'delays':
         for (let i = 0; i < record.due.length; i += 3)

@@ -212,7 +212,7 @@ export class JobCommands {
   #change(step: Step, reply: ChangeReply): void {
     const found = this.#rowsOf(step)
     if (step.action === 'remove' && !step.effect?.isDry) return this.#removeWhenBack(step, found, reply)
-    this.#parts.retries.findExpired(step.action === 'retry' ? found : [], (expired) => {
+    this.#parts.retries.prepare(step.action === 'retry' ? found : [], (expired) => {
       if (expired instanceof GomqError) return reply(expired)
       this.#parts.waits.whenAllReady(step.groups, () => this.#apply(step, expired, reply))
     })
@@ -255,6 +255,8 @@ export class JobCommands {
     if (chosen instanceof GomqError) return reply(chosen)
     if (action === 'retry' && !chosen.some((job) => restarts(step, job)))
       return this.#retry(step, chosen, expired, reply)
+    const locked = action === 'retry' ? this.#parts.retries.lockRefusalOf(principal, chosen[0]!) : undefined
+    if (locked !== undefined) return reply(locked)
     if (withChildren) this.#parts.groups.flush()
     const descendants = withChildren ? endingDescendants(jobs, principal, 'remove', chosen[0]!) : []
     if (descendants instanceof GomqError) return reply(descendants)

@@ -86,16 +86,27 @@ export class JobMoves {
       const values = chosen.map(valueAt)
       this.#reports.describe(principal, chosen, (described) => {
         if (described instanceof GomqError) return then(described)
-        const moves: Move[] = []
+        const possible: Move[] = []
         try {
           for (const [i, each] of described.entries()) {
             const job = this.#ifFree(chosen[i]!.rowId)
-            if (job && valueAt(job) === values[i]) moves.push(this.#moveOf(request, job, each))
+            if (job && valueAt(job) === values[i]) possible.push(this.#moveOf(request, job, each))
           }
         } catch (error) {
           if (!(error instanceof GomqError)) throw error
-          if (moves.length === 0) return then(error)
+          if (possible.length === 0) return then(error)
         }
+        const revived = possible.flatMap(({ original, usesOriginal }) =>
+          usesOriginal && original!.state === 'dead' ? original! : [],
+        )
+        // Each flow may be retried alone, but two may need one lock.
+        const { retried: dead, refused } = this.#retries.plan(principal, revived)
+        const unready = this.#retries.queuesWithLocks(dead).find((name) => !this.#parts.groups.of(name).prepare())
+        if (unready !== undefined)
+          return this.#parts.waits.whenSure(unready, true, () => this.#choose(request, then, retried))
+        const kept = new Set(refused.map(({ job }) => job.rowId))
+        const moves = possible.filter(({ original }) => !kept.has(original?.rowId ?? -1))
+        if (moves.length === 0 && refused.length > 0) return then(refused[0]!.error())
         const descendants = new Map(moves.flatMap((move) => move.descendants).map((job) => [job.rowId, job]))
         const moved = new Set(moves.flatMap(({ original, usesOriginal }) => (usesOriginal ? original!.rowId : [])))
         if (descendants.keys().some((rowId) => !moved.has(rowId) && !retried.has(rowId)))

@@ -4,6 +4,9 @@ import type { Row, StateRows } from '../state-rows.js'
 /** The kind of the snapshot's part with the last suspension of each job. */
 export const JOB_SUSPENSIONS_KIND = 243
 
+/** The kind of the snapshot's part with every {@link Exclusion}, also those of dead jobs. */
+export const JOB_EXCLUSIONS_KIND = 244
+
 /** The number of the record `jobPolled`, and of its part of a snapshot. */
 export const JOB_POLLS_TYPE = 203
 
@@ -13,7 +16,7 @@ const EXCLUSION_BYTES = 500
 /** Stands for a missing number in the table and in its rows. */
 const NONE = -1
 
-/** Says that a job keeps its key and its `unique` name until it ends. */
+/** Says that a job keeps its key and its `unique` name until it ends, and gets them back with a retry. */
 export interface Exclusion {
   /** The end of the log at the suspension. Of several jobs that keep one key, the latest decides who may use it. */
   readonly since: number
@@ -30,7 +33,7 @@ export interface LastSuspension {
 
 /** The jobs that have ever suspended. Committed state. */
 export class JobSuspensions {
-  /** By row id, for open jobs. */
+  /** By row id, for open and dead jobs. */
   readonly exclusions: Map<number, Exclusion> = new Map()
   /** By row id, how often a job has suspended only for delayed children. */
   readonly polls: OffsetNumbers = new OffsetNumbers()
@@ -66,15 +69,25 @@ export class JobSuspensions {
     this.polls.delete(rowId)
   }
 
-  *rows(): Generator<Row> {
+  /** @param isDead  such a job gets no exclusion here, because a leader of 0.13.0 would keep its locks for ever */
+  *rows(isDead: (rowId: number) => boolean): Generator<Row> {
     for (const [rowId, resumesAt] of this.#resumesAt) {
-      const { since = NONE, keyHash = NONE } = this.exclusions.get(rowId) ?? {}
-      yield [rowId, resumesAt, since, keyHash]
+      const exclusion = this.exclusions.get(rowId)
+      yield rowOf(rowId, resumesAt, exclusion && isDead(rowId) ? undefined : exclusion)
     }
+  }
+
+  /** Has the open jobs too, because a job may be retried while a snapshot is written. */
+  *exclusionRows(): Generator<Row> {
+    for (const [rowId, exclusion] of this.exclusions) yield rowOf(rowId, this.#resumesAt.get(rowId)!, exclusion)
   }
 }
 
-/** Reads the next of {@link JobSuspensions.rows}. */
+function rowOf(rowId: number, resumesAt: number, exclusion: Exclusion | undefined): Row {
+  return [rowId, resumesAt, exclusion?.since ?? NONE, exclusion?.keyHash ?? NONE]
+}
+
+/** Reads the next of {@link JobSuspensions.rows} or {@link JobSuspensions.exclusionRows}. */
 export function readSuspension(rows: StateRows): [rowId: number, last: LastSuspension] {
   const rowId = rows.number()
   const resumesAt = optional(rows.number())

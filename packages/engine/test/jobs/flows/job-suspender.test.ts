@@ -130,7 +130,7 @@ test.for([true, false])('a child with the kept key leaves the backlog of that ke
   expect(runAll(queue)).toEqual([5, 1, 2, 3, 4])
 })
 
-test('a dead job keeps its key no longer, not even after a retry', () => {
+test('a job that has died in its handler has its key again after a retry', () => {
   const queue = queueWith({ id: 1, key: 'a' })
   queue.add([{ id: 2, key: 'a' }])
   suspendNext(queue, [], {}, true)
@@ -139,7 +139,7 @@ test('a dead job keeps its key no longer, not even after a retry', () => {
   queue.settle(queue.begin()!.id, { is: 'dead', error: 'no' })
   queue.change('retry', 1)
   queue.crash()
-  expect(runAll(queue)).toEqual([2, 1])
+  expect(runAll(queue)).toEqual([1, 2])
 })
 
 test('a worker of the run before a suspension cannot claim the job', () => {

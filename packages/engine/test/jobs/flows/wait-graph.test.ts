@@ -340,8 +340,12 @@ function runFlows({ roots, picks, events }: typeof flows extends fc.Arbitrary<in
     if (running.length + dead.length === 0) return { stopped: bench.unfinished(), refusals }
     if (running.length > 0) act(running[picks[turn % picks.length]! % running.length]!)
     const event = running.length === 0 ? 'retry' : events[turn % events.length]
-    if (event === 'retry') for (const id of dead.splice(0)) bench.retry(id)
-    else if (event) bench.restart(event === 'snapshot')
+    if (event === 'retry') {
+      const tried = dead.splice(0)
+      dead.push(...tried.filter((id) => bench.retry(id) !== undefined))
+      // No job runs, so a refusal is for good.
+      if (running.length === 0 && dead.length === tried.length) return { stopped: bench.unfinished(), refusals }
+    } else if (event) bench.restart(event === 'snapshot')
   }
 }
 
