@@ -141,7 +141,7 @@ test('a duration of Temporal is taken wherever milliseconds are', async () => {
     rate: { perMs: HOUR_MS },
   })
   const shared = mq.queue('shared', { tenants: { inWorkMax: 1 } })
-  await shared.setTenant('a', { rate: rate as never })
+  await shared.setTenant('a', { rate })
   expect(await shared.tenants({ tenant: 'a' })).toMatchObject([{ rate: { perMs: HOUR_MS } }])
   await expect(job.result({ timeoutMs: Temporal.Duration.from({ microseconds: 1 }) })).rejects.toThrow('1 ms')
 })

@@ -44,7 +44,7 @@ export function memberWith(
       })
     },
     flushAfterTurn: () => {},
-    beforeClientEnds: new Set(),
+    beforeClientEnds: new Set<() => void>(),
     flushNow: handleSent,
     isFlushDue: () => isFlushDue,
     leave: async () => {},

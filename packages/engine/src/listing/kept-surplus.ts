@@ -1,5 +1,6 @@
 import type { GroupSettings } from '@gomq/protocol'
 import type { EngineContext } from '../context/engine-context.js'
+import { ownKeepMsOf } from '../state/groups/job-defaults.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
 
 /** The finished work of a group that a setting `keep` does not keep. */
@@ -31,10 +32,18 @@ export function* keptSurplus(
     if (letterOffset < oldBefore) dead.old++
   }
   const { rows } = state.jobs
+  // A new time overrules those of producers.
+  const queue = state.groups.get(name)
+  const hasNewMs = keep?.done?.ms !== queue?.settings.keep?.done?.ms
   for (const row of state.jobs.ofGroup(name) ? rows.rows() : []) {
-    const [{ group, keepMs }, { stage, atMs }] = [rows.attributesAt(row), rows.stepAt(row)]
-    if (group === name && (stage === 'done' || stage === 'cancelled') && !jobs.parents.isHeld(rows.rowIdAt(row))) {
+    const [attributes, { stage, atMs }] = [rows.attributesAt(row), rows.stepAt(row)]
+    if (
+      attributes.group === name &&
+      (stage === 'done' || stage === 'cancelled') &&
+      !jobs.parents.isHeld(rows.rowIdAt(row))
+    ) {
       ended.all++
+      const keepMs = hasNewMs ? attributes.keepMs : ownKeepMsOf(queue, attributes)
       if (atMs + jobRulesOf(name).keepMsOf(false, keepMs, keep) <= delivery.nowMs) ended.old++
     }
     yield

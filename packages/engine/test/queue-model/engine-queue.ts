@@ -388,9 +388,7 @@ export class EngineQueue implements QueueCalls {
     this.rest()
   }
 
-  /**
-   * An HTTP or SQS worker asks for one job. Returned jobs that it has prefetched, and a lost answer, change nothing.
-   */
+  /** An HTTP or SQS worker asks for one job. A lost answer, and what it prefetches and returns, change nothing. */
   receive(): ReturnType<EngineQueue['begin']> {
     const request = {
       ...SQS_WORKER,

@@ -134,21 +134,22 @@ test.for([{ events: true }, {}])('a reader of events creates its queue, with the
   expect((await events[Symbol.asyncIterator]().next()).value).toMatchObject({ type: 'completed' })
 })
 
+const keepingDead = (count: number) => ({ keep: { dead: { count } } })
+
 test.for<[string, number]>([
   ['reader', 1],
   ['restart', 1],
   ['producer', 7],
   ['worker', 7],
-])('after a reader of events and a %s, a producer with maxAttempts 1 finds %i', async ([between, maxAttempts]) => {
+])('after a reader of events and a %s, a producer that keeps 1 dead job finds %i', async ([between, count]) => {
   const { mq, broker } = await queueWorld()
-  await (await mq.queue('q', { maxAttempts: 7 }).events()).close()
+  await (await mq.queue('q', keepingDead(7)).events()).close()
   if (between === 'reader') await (await mq.queue('q').events()).close()
   if (between === 'restart') await broker.stop().then(() => broker.start())
   if (between === 'producer') await mq.queue('q').add(0)
   if (between === 'worker') await mq.queue('q').work(() => {}).ready
-  const job = await mq.queue('q', { maxAttempts: 1 }).add(1)
-  await mq.queue('q', { maxAttempts: 2 }).add(2)
-  expect(await job.get()).toMatchObject({ maxAttempts })
+  for (const own of [1, 2]) await mq.queue('q', keepingDead(own)).add(own)
+  expect(await admin(mq).groups.get('$queues/q')).toMatchObject(keepingDead(count))
 })
 
 test('a dry removal of an unknown schedule fails, as the real one does', async () => {
@@ -159,8 +160,8 @@ test('a dry removal of an unknown schedule fails, as the real one does', async (
 
 test('a second reader of events changes no setting', async () => {
   const { mq } = await queueWorld()
-  for (const maxAttempts of [7, 2]) await (await mq.queue('q', { maxAttempts }).events()).close()
-  expect(await (await mq.queue('q').add(1)).get()).toMatchObject({ maxAttempts: 7 })
+  for (const inWorkMax of [7, 2]) await (await mq.queue('q', { inWorkMax }).events()).close()
+  expect(await admin(mq).groups.get('$queues/q')).toMatchObject({ inWorkMax: 7 })
 })
 
 test.for(['producer', 'worker'])('a reader of events hears of a deleted queue that a %s makes again', async (maker) => {

@@ -395,7 +395,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value, Returned = 
   }
 
   /** Overrides the queue's limits for one tenant, or pauses it. See {@link Group.setTenant}. */
-  async setTenant(tenant: string, change: TenantChange): Promise<void> {
+  async setTenant(tenant: string, change: WithDurations<TenantChange>): Promise<void> {
     await askAboutQueue(this.#port, this[internal.target].group, {
       action: 'create',
       settings: this[internal.target].settings,

@@ -131,3 +131,16 @@ test("a schedule keeps its producer's defaults across crashes, and an operator's
   set({})
   expect([...topics, topicOfRun()].map((topic) => jobTraitsOf(topic).maxAttempts)).toEqual([1, 1, undefined])
 })
+
+test("the preview of a new keep counts a job by its producer's time, unless it gives another time", () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {} }, QUEUE)
+  bench.add(queueJob(1, { settings: { keep: { done: { ms: 3 * 86_400_000 } } } }))
+  bench.settle(1, bench.takeHanded(1), 'done')
+  bench.pass(2 * 86_400_000)
+  const endedUnder = (ms: number) => {
+    const steps = bench.engine.listing.surplusOf(QUEUE, { done: { ms }, dead: { count: 5 } }, 0)
+    for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value.ended
+  }
+  expect([86_400_000, 3_600_000].map(endedUnder)).toEqual([0, 1])
+})
