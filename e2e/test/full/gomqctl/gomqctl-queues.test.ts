@@ -95,7 +95,7 @@ test('`work` leaves a death without a worker to the listener of an application',
 test('an edit with --typed-json keeps the types of a payload, and plain JSON warns that it loses them', async () => {
   const mq = await connect(broker.url)
   onTestFinished(() => mq.close())
-  const typed = { at: new Date(0), file: Uint8Array.of(1, 2) }
+  const typed = { at: new Date(0), file: Buffer.of(1, 2) }
   const job = await mq.queue('typed').add({ ...typed, language: 'xx' })
   const input = (await run(`jobs show ${job.id} --typed-json`)).out.replace('xx', 'de')
   await gomqctl(broker, ['jobs', 'update', job.id, '--typed-json', '-'], { input })

@@ -29,6 +29,7 @@ test('one permission covers the queues of a team, and tidying needs the permissi
   await adder
     .queue('shop/new', { inWorkMax: 7, keep: { dead: { count: 1 } }, deadLetterTopic: 'shop/x' })
     .schedule('s', { everyMs: 3_600_000 })
+  await adder.queue('shop/new').schedules.remove('s')
   for (const name of ['$queues/shop/emails', '$queues/shop/new']) {
     const { inWorkMax, keep, deadLetterTopic } = await admin(root).groups.get(name)
     expect([inWorkMax, keep?.dead, deadLetterTopic]).toEqual([0, undefined, `${name}/$dead`])
