@@ -137,7 +137,7 @@ function run(bench: QueueBench, step: Step, number: number): void {
   } else if ('given' in step) {
     const change = { ...settingsOf(step.given), pin: step.is === 'pin' }
     bench.command(({ groups }, nowMs) => groups.put(QUEUE, change, undefined, nowMs))
-  } else if (step.is === 'snapshot') bench.snapshot()
+  } else if (step.is === 'snapshot') bench.takeSnapshot()
   else {
     bench.crash()
     connectUsers(bench)

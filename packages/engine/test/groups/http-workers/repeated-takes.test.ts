@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 import { TakingBench } from '../../support/taking-bench.js'
 
 const [KEY, OTHER_KEY, LEASE_MS] = [7, 8, 30_000]
@@ -13,7 +14,7 @@ const EVENTS = {
   nothing: () => {},
   'a crash': (bench: TakingBench) => bench.crash(),
   'a snapshot and a crash': (bench: TakingBench) => {
-    bench.snapshot()
+    bench.takeSnapshot()
     bench.crash()
   },
   'an outage that is longer than the leases': (bench: TakingBench) => {
@@ -99,4 +100,25 @@ test.for(Object.entries(EVENTS))('a repeat has the order of the priorities after
   bench.takeNow({ key: KEY })
   happen(bench)
   expect(bench.takeNow({ key: KEY }).map(({ text }) => text)).toEqual(['high', 'low'])
+})
+
+test("a job's time limit starts anew with a repeat", () => {
+  const bench = new QueueBench()
+  bench.add(queueJob(1, {}, { attemptTimeoutMs: 10_000 }))
+  const request = {
+    principal: OPERATOR,
+    remote: '',
+    messagesMax: 1,
+    bytesMax: 1e6,
+    waitMs: 0,
+    leaseMs: LEASE_MS,
+    key: KEY,
+  }
+  for (const _ of [1, 2]) {
+    bench.ask(({ taking }, reply) => void taking.take(QUEUE, request, bench.nowMs, reply))
+    bench.pass(8_000)
+  }
+  expect(bench.get(1).job).toMatchObject({ state: 'inWork', attempt: 1 })
+  bench.pass(3_000)
+  expect(bench.get(1).job.state).not.toBe('inWork')
 })

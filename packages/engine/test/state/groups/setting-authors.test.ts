@@ -1,8 +1,14 @@
-import { type GroupSettingsPart, jobTraitsOf, REDRIVE_LABEL } from '@gomq/protocol'
+import {
+  completeGroupSettings,
+  type GroupSettingsPart,
+  jobTraitsOf,
+  type KeepSettings,
+  REDRIVE_LABEL,
+} from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { PRODUCER_SETTING_PAUSE_MS } from '../../../src/limits.js'
 import { storedGroupFields, storedHistoryOf } from '../../../src/state/groups/group-history.js'
-import { unappliedIn, withoutAuthor } from '../../../src/state/groups/setting-authors.js'
+import { isStated, unappliedIn, withoutAuthor } from '../../../src/state/groups/setting-authors.js'
 import { batchOf } from '../../support/client-batch.js'
 import { idOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
@@ -124,7 +130,7 @@ test("a schedule keeps its producer's defaults across crashes, and an operator's
   set({ maxAttempts: 1 })
   bench.crash()
   const topics = [topicOfRun()]
-  bench.snapshot()
+  bench.takeSnapshot()
   bench.crash()
   set()
   topics.push(topicOfRun())
@@ -143,4 +149,39 @@ test("the preview of a new keep counts a job by its producer's time, unless it g
     for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value.ended
   }
   expect([86_400_000, 3_600_000].map(endedUnder)).toEqual([0, 1])
+})
+
+test('a producer does not replace what CreateQueue of SQS has given', () => {
+  const bench = new QueueBench()
+  const created = { ackTimeoutMs: 5_000, labels: { 'sqs:CreatedTimestamp': '1' } }
+  bench.command(({ groups }, nowMs) => groups.makeQueue(QUEUE, created, nowMs))
+  bench.add(queueJob(1, { settings: { ackTimeoutMs: 9_000, inWorkMax: 2 } }))
+  expect(bench.state.groups.get(QUEUE)!.settings).toMatchObject({ ackTimeoutMs: 5_000, inWorkMax: 2 })
+})
+
+test('a time to keep that an operator has given under an earlier release overrules a producer', () => {
+  const history = { changedAtMs: 1, changedBy: '', change: '', passedOver: null, addedFilters: [] }
+  const queueWith = (keep: KeepSettings) => ({
+    settings: completeGroupSettings(QUEUE, { keep }),
+    isPaused: false,
+    history: { ...history, setBy: { workers: [], operators: ['keep' as const] } },
+  })
+  const queues = [queueWith({ done: { ms: 5 } }), queueWith({ dead: { count: 5 } })]
+  expect(queues.map((queue) => isStated(queue, 'keep.done.ms'))).toEqual([true, false])
+})
+
+test("a done job goes at once by its producer's time of 0, or when an operator states the queue's shorter default", () => {
+  const [bench, dayMs] = [new QueueBench(), 86_400_000]
+  bench.work(1, { settings: {} }, QUEUE)
+  for (const [i, ms] of [0, 3 * dayMs].entries()) bench.add(queueJob(i, { settings: { keep: { done: { ms } } } }))
+  bench.settle(1, bench.takeHanded(1), 'done')
+  const states = () => {
+    bench.pass(5_000)
+    return [0, 1].map((number) => bench.get(number).job?.state ?? 'gone')
+  }
+  expect(states()).toEqual(['gone', 'done'])
+  bench.pass(2 * dayMs)
+  expect(states()).toEqual(['gone', 'done'])
+  bench.command(({ groups }, nowMs) => groups.put(QUEUE, { keep: { done: { ms: dayMs } } }, undefined, nowMs))
+  expect(states()).toEqual(['gone', 'gone'])
 })
