@@ -40,16 +40,15 @@ for (let i = 0; i < members; i++) {
     const id = message.value
     await note('h ' + id + ' ' + message.attempt)
     if (id === poison) throw new Error('nobody can do this')
-    if (failEvery > 0 && id % failEvery === 0 && message.attempt === 1) {
-      await message.nack({ reason: 'the first attempt fails' })
-      return void note('f ' + id)
-    }
+    if (failEvery > 0 && id % failEvery === 0 && message.attempt === 1)
+      return message.nack({ reason: 'the first attempt fails' })
     await note('a ' + id)
     if (results === null) await message.ack()
     else await mq.transaction().publish(results, id, { key: message.key }).ack(message).commit()
     void note('d ' + id)
   }
   const worker = mq.worker(topic, options, work)
+  if (failEvery > 0) worker.on('failed', ({ message }) => note('f ' + message.value))
   workers.push({ mq, worker })
 }
 console.log('ready')
