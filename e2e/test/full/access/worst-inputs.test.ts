@@ -197,7 +197,8 @@ const INPUTS: Record<string, readonly [Input, RegExp]> = {
   ],
   'native: the largest bulk, of jobs with their own options': [
     async ({ url }, client) => {
-      await using mq = await connect(url, { publishTimeoutMs: WAIT_MS })
+      // The other clients build their bulks in this process, while this one connects.
+      await using mq = await connect(url, { connectTimeoutMs: WAIT_MS, publishTimeoutMs: WAIT_MS })
       const jobs = times(20_000, (i) => ({ value: i, tenant: `t${i}`, unique: `u${i}` }))
       return (await mq.queue(`q${client}`).addAll(jobs)).length
     },

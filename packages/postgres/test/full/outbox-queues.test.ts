@@ -29,7 +29,7 @@ test('the first job makes its queue with the settings, and has its own traits an
   const { id } = await commit((tx) => outbox.add(tx, emails, { to: 'ann' }, { ...traits, unique: 'ann' }))
   relay()
   await drained()
-  expect(await admin(mq).groups.get('$queues/emails')).toMatchObject({ maxAttempts: 7 })
+  expect(await admin(mq).groups.get('$queues/emails')).toMatchObject({ tenants: {} })
   const seen: unknown[] = []
   emails.work(({ id, value, kind, priority, tenant }) => {
     seen.push([id, value.to, kind, priority, tenant])
@@ -80,8 +80,8 @@ test('a program without a client names the queue, and a job stays as long as its
   })
   relay()
   await drained()
-  expect(await admin(mq).groups.get('$queues/q')).toMatchObject({ maxAttempts: 7 })
   const queue = mq.queue('q')
+  expect(await jobsOf(queue)).toMatchObject([{ maxAttempts: 7 }, { maxAttempts: 10 }])
   queue.work(() => {})
   await expect.poll(() => queue.counts()).toMatchObject({ done: 2 })
   broker.moveClock(2 * HOUR_MS)

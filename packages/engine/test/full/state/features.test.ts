@@ -115,6 +115,10 @@ const LOG: readonly Uint8Array[] = [
       [992, undefined],
     ],
   }),
+  control({
+    ...sample('leases'),
+    started: [[{ ...sample('leases').started[0]![0], number: 10, key: 2 ** 47 }, [813]]],
+  }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)
