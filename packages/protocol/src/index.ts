@@ -109,6 +109,7 @@ export {
 export {
   FEATURE_LEVEL_DROPPED_CHILDREN,
   FEATURE_LEVEL_HTTP_PREFETCH,
+  FEATURE_LEVEL_JOB_INTERRUPTIONS,
   FEATURE_LEVEL_MAX,
   FEATURE_LEVEL_MIN,
   FEATURE_LEVEL_OF_PEERS_MIN,
@@ -409,6 +410,7 @@ export { type Random, randomIdentity, randomInteger } from './random.js'
 export { refuse } from './refuse.js'
 export { dedupeFor, dedupeFrom } from './settings/dedupe-options.js'
 export {
+  GROUP_INTERRUPTIONS_MAX,
   GROUP_SETTING_NAMES,
   GROUP_SETTINGS,
   GROUP_STATE_SLOTS,

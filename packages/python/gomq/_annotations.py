@@ -23,6 +23,7 @@ from uuid import UUID
 
 from ._errors import InvalidValueError
 from ._hints import field_hints, meant_by, name_of, required_keys
+from ._pydantic import holds_undecoded
 from ._values import BYTES_KEY, Misfit, snapshot
 
 PLAIN = (types.NoneType, bool, int, float, str)
@@ -41,9 +42,13 @@ _DICTS: dict[object, Callable[[dict[Any, Any]], object]] = {
 _REASON_LENGTH_MAX = 500
 
 
-def restored(value: object, hint: object, what: str) -> Any:
-    """The JSON value as an instance of `hint`. Raises InvalidValueError, which names `what` and the part at fault."""
-    return _read(_Reader(list), value, hint, what)
+def restored(value: object, hint: object, what: str, has_bytes: bool = False) -> Any:
+    """The JSON value as an instance of `hint`. Raises InvalidValueError, which names `what` and the part at fault.
+
+    Args:
+        has_bytes: Whether some of its texts are the base64 of bytes, such as a Buffer of Node.js.
+    """
+    return _read(_Reader(list, has_bytes), value, hint, what)
 
 
 def previewed(value: object, hint: object, what: str) -> Any:
@@ -67,8 +72,8 @@ def _read(reader: _Reader, value: object, hint: object, what: str) -> Any:
 class _Reader:
     """Reads one value."""
 
-    def __init__(self, abstract_list: type[list[Any]]) -> None:
-        self._abstract_list = abstract_list
+    def __init__(self, abstract_list: type[list[Any]], has_bytes: bool = False) -> None:
+        self._abstract_list, self._has_bytes = abstract_list, has_bytes
         # Without this, each member of a recursive union would read the parts below it again, in exponential time.
         self._unions: dict[object, tuple[object, ...]] = {}
 
@@ -99,9 +104,9 @@ class _Reader:
             return _DICTS[kind]({self._key(key, keys): self._part(each, values, [key]) for key, each in entries})
         if hasattr(kind, '__get_pydantic_core_schema__') or hasattr(kind, '__pydantic_validator__'):
             # A strict model takes dates as text only from JSON.
-            return _built(value, hint, _pydantic_adapter(hint).validate_json, json.dumps(value))
+            return self._model(value, _built(value, hint, _pydantic_adapter(hint).validate_json, json.dumps(value)))
         if hasattr(kind, '__fields__') and hasattr(kind, 'parse_obj'):
-            return _built(value, hint, kind.parse_obj, value)
+            return self._model(value, _built(value, hint, kind.parse_obj, value))
         if dataclasses.is_dataclass(kind):
             return self._dataclass(value, hint, kind)
         if hasattr(kind, '__required_keys__'):
@@ -112,6 +117,14 @@ class _Reader:
                 raise _unexpected(value, hint)
             return _built(value, hint, kind, *self._items(value, hints))
         return _scalar(value, kind)
+
+    def _model(self, value: object, model: Any) -> Any:
+        if self._has_bytes and holds_undecoded(model, value):
+            raise Misfit(
+                'would get the base64 of a Buffer in place of its bytes; annotate that field as Base64Bytes, or give '
+                "its model val_json_bytes='base64'"
+            )
+        return model
 
     def _part(self, value: object, hint: object, step: str | list[object]) -> Any:
         try:

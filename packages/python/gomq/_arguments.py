@@ -75,7 +75,7 @@ class Arguments:
     def call_of(self, job: BaseJob[Any]) -> inspect.BoundArguments:
         """Raises InvalidValueError, which makes the job dead, if its payload does not fit."""
         with job._noting_refusal():
-            arguments = self._arguments_in({} if job.value is None else job.value)
+            arguments = self._arguments_in({} if job.value is None else job.value, job._has_bytes)
         if self.takes_job:
             arguments[next(iter(self._whole.parameters))] = job
         call = self._whole.bind_partial()
@@ -108,15 +108,15 @@ class Arguments:
             hints[name] = tuple[hint, ...] if parameter.kind is Parameter.VAR_POSITIONAL else hint  # type: ignore[valid-type]
         return hints
 
-    def _arguments_in(self, payload: object) -> dict[str, Any]:
+    def _arguments_in(self, payload: object, has_bytes: bool) -> dict[str, Any]:
         if not isinstance(payload, dict):
             raise self._refusal(f'needs an object with its arguments by name, not a {type(payload).__name__}')
         arguments: dict[str, Any] = {}
         for name, value in payload.items():
             if name in self._named:
-                arguments[name] = restored(value, self._hints[name], f'the argument {name}')
+                arguments[name] = restored(value, self._hints[name], f'the argument {name}', has_bytes)
             elif self._others:
-                other = restored(value, self._hints[self._others], f'the argument {name}')
+                other = restored(value, self._hints[self._others], f'the argument {name}', has_bytes)
                 arguments.setdefault(self._others, {})[name] = other
             else:
                 raise self._refusal(f'has no argument {name!r}; it takes {", ".join(self._named) or "none"}')
@@ -140,7 +140,7 @@ def restore_value(job: BaseJob[Any], handler: Callable[..., object]) -> None:
         # The handler is an object that cannot be hashed.
         hint = _value_hint.__wrapped__(handler)
     with job._noting_refusal(), contextlib.suppress(TypeError):
-        job.value = restored(job.value, hint, 'job.value')
+        job.value = restored(job.value, hint, 'job.value', job._has_bytes)
 
 
 @functools.lru_cache(maxsize=1000)

@@ -11,7 +11,7 @@ from collections import deque
 from collections.abc import Callable, Mapping
 from typing import Any, Protocol
 
-from ._errors import GomqError, JobStopped, NoRoomError
+from ._errors import GomqError, InvalidValueError, JobStopped, NoRoomError
 from ._messages import (
     Answer,
     Begun,
@@ -59,7 +59,7 @@ class Attempt:
     """Sends what a handler does to the broker, in order, and decides the outcome.
 
     The first decision counts: a time limit, a hand-over, a refused chunk, `postpone` or `fail`. Without one, the
-    handler's own end counts. The outcome is reported only when the handler has ended, so that no other attempt runs
+    handler's own end counts. Only a refusal that each run would get again overrules it. The outcome is reported only when the handler has ended, so that no other attempt runs
     beside it. A thread of its own sends the requests, from the first one on.
 
     Attributes:
@@ -169,6 +169,12 @@ class Attempt:
         with self._changed:
             self._decision = self._decision or outcome
 
+    def _overrule(self, failure: Outcome) -> None:
+        """Called after a refusal that each run would get again. A postponed job would repeat its step for ever."""
+        with self._changed:
+            if self._decision is not None and self._decision['outcome'] != 'dead':
+                self._decision = failure
+
     def stop(self, reason: str, outcome: Outcome, seconds: float = STOP_SECONDS, interrupts: bool = True) -> None:
         """Tells the handler to stop within so many seconds."""
         with self._changed:
@@ -195,6 +201,8 @@ class Attempt:
 
     def end(self, outcome: Outcome, result: bytes | None = None) -> None:
         """Called once, when the handler has ended."""
+        if outcome['outcome'] == 'dead':
+            self._overrule(outcome)
         with self._changed:
             cost = self._take_cost()
 
@@ -387,7 +395,10 @@ class Attempt:
             self._write_error = error
             is_too_long = error.code == 'LIMIT_EXCEEDED' and not isinstance(error, NoRoomError)
             log.warning('job %s cannot store its output: %s', self.id, error)
-            self.stop(error.message, failure_of(error, [error] if is_too_long else []))
+            failure = failure_of(error, [error] if is_too_long else [])
+            if is_too_long or isinstance(error, InvalidValueError):
+                self._overrule(failure)
+            self.stop(error.message, failure)
 
     def _report(self, lines: list[str], progress: bytes | None, cost: float | None) -> None:
         body = request_body({'receipts': [self.receipt], 'log': lines or None, 'cost': cost}, progress=progress)

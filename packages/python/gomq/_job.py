@@ -88,6 +88,7 @@ class BaseJob(Generic[_Done, _Value]):
         self.checkpoint: Any = item.get('checkpoint')
         self.stop = Stop()
         self._parent = parent
+        self._has_bytes: bool = item.get('hasBytes', False)
         self._receipt: str = item['receipt']
         self._unconfirmed_bytes = 0
         # Each attempt would get these errors again, after it has repeated its step.

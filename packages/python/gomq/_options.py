@@ -41,6 +41,7 @@ class JobOptions(TypedDict, total=False):
     ttl_ms: int | timedelta
     keep_ms: int | timedelta
     max_attempts: int
+    max_interruptions: int
     attempt_timeout_ms: int | timedelta
     retry: Mapping[str, Any]
     unique: str
@@ -77,6 +78,7 @@ class ScheduledJobOptions(TypedDict, total=False):
     headers: Mapping[str, str]
     ttl_ms: int | timedelta
     max_attempts: int
+    max_interruptions: int
     attempt_timeout_ms: int | timedelta
     retry: Mapping[str, Any]
 

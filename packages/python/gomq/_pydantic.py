@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
+import re
 from collections import deque
+from collections.abc import Iterator
 from itertools import repeat
 from typing import Any, Literal, get_args, get_origin
+
+_BASE64 = re.compile('[A-Za-z0-9+/]+={0,2}')
 
 
 def is_model(kind: type) -> bool:
@@ -33,6 +38,23 @@ def dumped(model: Any, is_sparse: bool) -> Any:
     else:
         plain = model.__pydantic_serializer__.to_python(model, mode='json', by_alias=True, round_trip=True)
     return _as_input(model, plain, is_sparse)
+
+
+def holds_undecoded(model: object, plain: object) -> bool:
+    """Whether a `bytes` field has taken a text of `plain` as it is, although that text is base64."""
+    texts = {each.encode() for each in _leaves_of(plain) if isinstance(each, str) and _BASE64.fullmatch(each)}
+    return any(isinstance(each, bytes | bytearray) and bytes(each) in texts for each in _leaves_of(model))
+
+
+def _leaves_of(value: Any) -> Iterator[object]:
+    if isinstance(value, dict | list | tuple | set | frozenset | deque):
+        for each in value.values() if isinstance(value, dict) else value:
+            yield from _leaves_of(each)
+    elif has_fields(type(value)) or dataclasses.is_dataclass(type(value)):
+        names = vars(value) if has_fields(type(value)) else [each.name for each in dataclasses.fields(value)]
+        yield from _leaves_of([getattr(value, name) for name in names])
+    else:
+        yield value
 
 
 def _as_input(value: Any, plain: Any, is_sparse: bool) -> Any:

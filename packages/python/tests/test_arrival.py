@@ -259,7 +259,22 @@ class RefusalTest(unittest.TestCase):
             data: bytes
 
         self.assertEqual(echoed(File(data=b'\xff'), File).data, b'\xff')
-        self.assertEqual(restored({'data': '/w=='}, File, 'x').data, b'\xff')
+        self.assertEqual(restored({'data': '/w=='}, File, 'x', has_bytes=True).data, b'\xff')
+
+    @unittest.skipUnless(importlib.util.find_spec('pydantic'), 'needs pydantic')
+    def test_a_model_never_takes_the_base64_of_a_buffer_for_its_bytes(self):
+        import pydantic
+
+        class Mail(pydantic.BaseModel):
+            files: dict[str, list[bytes]] = {}
+            logo: pydantic.Base64Bytes = b''
+            text: str = ''
+
+        plain = {'files': {'a': ['JVBERg==']}}
+        self.assertRaisesRegex(gomq.InvalidValueError, 'base64 of a Buffer', restored, plain, Mail, 'x', True)
+        self.assertEqual(restored(plain, Mail, 'x').files, {'a': [b'JVBERg==']})
+        mail = restored({'files': {'a': ['no base64']}, 'logo': 'JVBERg==', 'text': 'JVBERg=='}, Mail, 'x', True)
+        self.assertEqual((mail.files, mail.logo, mail.text), ({'a': [b'no base64']}, b'%PDF', 'JVBERg=='))
 
     @unittest.skipUnless(importlib.util.find_spec('pydantic'), 'needs pydantic')
     def test_a_result_keeps_the_defaults_that_pydantic_has_not_validated(self):

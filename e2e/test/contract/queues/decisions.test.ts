@@ -1,9 +1,12 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type QueueJob } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { gate, reaches } from '../../support/clients/job-world.js'
 import { queueWorld } from '../../support/clients/queue-world.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const HOUR_MS = 3_600_000
 const never = () => new Promise(() => {})
@@ -126,3 +129,42 @@ test.for([undefined, { size: 2, waitMs: 60_000 }])(
     expect(await Promise.all(jobs.map((job) => job.status()))).toMatchObject([{ state: 'dead' }, { state: 'delayed' }])
   },
 )
+
+test('a handler that has failed its job can enqueue another with its unique name', async () => {
+  const queue = (await queueWorld()).mq.queue<string>('q')
+  const second = Promise.withResolvers<unknown>()
+  queue.work(async (job) => {
+    if (job.value === 'second') return second.resolve(job.value)
+    await job.fail('try another way')
+    await queue.add('second', { unique: 'sync' })
+  })
+  const first = await queue.add('first', { unique: 'sync' })
+  expect([await second.promise, (await first.status()).state]).toEqual(['second', 'dead'])
+})
+
+const REFUSED_SAVES = `export default async (work) => {
+  const [job] = [work].flat()
+  if (job.postponements > 0) return
+  if (job.value === 'before') void job.saveCheckpoint(new Set([1]))
+  await job.postpone(0)
+  if (job.value === 'awaited') await job.saveCheckpoint(new Set([1]))
+  if (job.value === 'ignored') void job.saveCheckpoint(new Set([1]))
+  if (job.value === 'caught') await job.saveCheckpoint(new Set([1])).catch(() => {})
+  if (job.value === 'chunk') await job.write(() => {}).catch(() => {})
+}`
+
+test.for(['function', 'thread', 'batch'])('a refused save overrules the decision of a %s', async (how) => {
+  const queue = (await queueWorld()).mq.queue('q', { maxAttempts: 2, retry: { delaysMs: [0] } })
+  const path = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(path, REFUSED_SAVES)
+  const options: object = how === 'batch' ? { batch: { size: 2, waitMs: 1 } } : {}
+  queue.work(how === 'thread' ? path : (await import(path)).default, options).on('failed', () => {})
+  const ends: string[] = []
+  for (const value of ['before', 'awaited', 'ignored', 'caught', 'chunk']) {
+    const job = await queue.add(value)
+    await job.result().catch(() => {})
+    const { state, attempt } = await job.status()
+    ends.push(`${state} ${attempt}`)
+  }
+  expect(ends).toEqual(['dead 1', 'dead 1', 'dead 1', 'done 1', 'dead 2'])
+})

@@ -78,6 +78,37 @@ test("a parent gets each child's result as the child's task declares it, and mar
   expect(await (await mq.queue('orders').add({}, { kind: 'cheapest', after })).result()).toBe('9.90')
 })
 
+const MODEL_WORKER = `import os, gomq, pydantic
+
+files = gomq.connect(os.environ['URL']).queue('files')
+
+class Plain(pydantic.BaseModel):
+    data: bytes
+
+class Binary(Plain, val_json_bytes='base64'):
+    pass
+
+@files.task
+def plain(file: Plain) -> str:
+    return file.data.hex()
+
+@files.task
+def binary(file: Binary) -> str:
+    return file.data.hex()
+
+if __name__ == '__main__':
+    gomq.work(files)
+`
+
+test('a Buffer in a pydantic model arrives as its bytes, or its job is dead and names the cure', async () => {
+  startPythonFile(MODEL_WORKER, { URL: broker.httpUrl })
+  await using mq = await connect(broker.url)
+  const run = async (kind: string, data: unknown) =>
+    (await mq.queue('files').add({ file: { data } }, { kind })).result()
+  expect([await run('binary', Buffer.of(0xff)), await run('plain', 'abcd')]).toEqual(['ff', '61626364'])
+  await expect(run('plain', Buffer.of(0xff))).rejects.toThrow('val_json_bytes')
+})
+
 const LIMITED_WORKER = `import os, time, gomq
 
 bills = gomq.connect(os.environ['URL']).queue('bills', retry={'delays_ms': [1]})

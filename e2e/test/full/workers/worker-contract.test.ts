@@ -151,6 +151,26 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
     expect([await postponed.result(), (await postponed.get()).attempt]).toEqual(['whole', 1])
   })
 
+  test('a checkpoint that can never be stored overrules a decision, and makes the job dead', async () => {
+    const { add, start } = await scene(kind)
+    const job = await add([['decide', 'postpone'], ['saveLong']])
+    start()
+    await expect(job.result()).rejects.toThrow('checkpoint')
+    expect(await job.status()).toMatchObject({ state: 'dead', attempt: 1 })
+  })
+
+  test("a producer's maxInterruptions applies only to its own jobs", async () => {
+    const { mq, queue, add, start, wait, open } = await scene(kind)
+    const [once, other] = [await mq.queue(queue.name, { maxInterruptions: 0 }).add([wait]), await add([wait])]
+    const worker = start({ concurrency: 2, closeTimeoutMs: 100 })
+    await expect.poll(() => linesOf(worker)).toEqual(['waiting', 'waiting'])
+    await beginToClose(worker)
+    await expect(once.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+    open()
+    start()
+    await other.result()
+  })
+
   test('a decision counts if a closing worker stops its handler', async () => {
     const { add, start, wait } = await scene(kind)
     const job = await add([['decide', 'fail'], wait])

@@ -50,7 +50,10 @@ async function run({ id, receipt, runsOnce, attemptTimeoutMs = timeoutMs, ...ite
       sequence = (await request('POST', 'jobs/output', { id, receipt, sequence, chunks: [chunk] })).sequence
     },
     async saveCheckpoint(checkpoint) {
-      await request('PUT', 'jobs/update', { id, receipt, checkpoint, sequence })
+      await request('PUT', 'jobs/update', { id, receipt, checkpoint, sequence }).catch((error) => {
+        if (error.code === 'MESSAGE_TOO_LARGE') decided = { outcome: 'dead', reason: error.message }
+        throw error
+      })
       if (isClosing && !runsOnce) stop(HANDED_OVER)
       controller.signal.throwIfAborted()
     },

@@ -40,6 +40,8 @@ def take_step(job, at, does, argument=None):
         return getattr(job, does)(argument), False
     elif does == 'save':
         return job.save_checkpoint(at + 1), False
+    elif does == 'saveLong':
+        return job.save_checkpoint('x' * 100_000), False
     elif does == 'failBefore' and job.attempt < argument:
         raise NotYet(f'attempt {job.attempt} of {job.max_attempts}')
     elif does == 'postponeOnce' and job.postponements == 0:

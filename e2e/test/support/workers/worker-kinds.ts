@@ -10,6 +10,8 @@ export type Step =
   | readonly ['save' | 'postponeOnce' | 'collect']
   /** Makes this decision, and goes on. Python has no `release`, and postpones for no time instead. */
   | readonly ['decide', decision: 'postpone' | 'nack' | 'release' | 'fail']
+  /** Saves a checkpoint that is too large. */
+  | readonly ['saveLong']
   /** Kills the process of its handler. */
   | readonly ['crash']
   /** Throws in the attempts before this one. */

@@ -81,6 +81,7 @@ export interface TakenItem extends MessageJson {
   readonly startWithinMs?: number
   /** Present if the payload was sent as bytes, and `value` is their text in UTF-8. */
   readonly isBytes?: true
+  readonly hasBytes?: true
   /** Present if the message is a job. */
   readonly id?: string
   /** Present if it is the job of a queue, and has a kind. */
@@ -353,6 +354,7 @@ export const takeMessages: Operation<TakeInput, TakenItems, Defaulted<TakeInput,
           isBytes: optional(
             literal([true], 'Set if the payload was sent as bytes, and `value` is their text in UTF-8.'),
           ),
+          hasBytes: optional(literal([true], 'Set if parts of `value` were sent as bytes, and are in base64.')),
         }),
       ),
     }),

@@ -1,6 +1,7 @@
 import {
   CHILD_FAILURE_RULES,
   GROUP_ATTEMPTS_MAX,
+  GROUP_INTERRUPTIONS_MAX,
   GROUP_PRIORITY_MAX,
   JOB_AFTER_MAX,
   JOB_KEEP_MS_MAX,
@@ -71,6 +72,11 @@ export const TRAIT_FIELDS: Fields<JobTraits> = {
   priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'With `queue`: higher priorities run first; 0 by default.'),
   tenant: text(TENANT_BYTES_MAX, "With `queue`: the job's tenant, without `/`, `+` and `#`."),
   maxAttempts: wholeNumber(1, GROUP_ATTEMPTS_MAX, "With `queue`: replaces the queue's `maxAttempts` for this job."),
+  maxInterruptions: wholeNumber(
+    0,
+    GROUP_INTERRUPTIONS_MAX,
+    "With `queue`: replaces the queue's `maxInterruptions` for this job.",
+  ),
   attemptTimeoutMs: wholeNumber(
     1,
     JOB_TIMEOUT_MS_MAX,

@@ -1,4 +1,10 @@
-import { FEATURE_LEVEL_MAX, GomqError, type ReadableLevel } from '@gomq/protocol'
+import {
+  FEATURE_LEVEL_JOB_INTERRUPTIONS,
+  FEATURE_LEVEL_MAX,
+  GomqError,
+  jobTraitsOf,
+  type ReadableLevel,
+} from '@gomq/protocol'
 import type { EngineContext } from './engine-context.js'
 
 interface GateContext {
@@ -29,6 +35,12 @@ export function needFeatureLevel({ queue, options }: GateContext, level: number,
       `${what} needs feature level ${level}, and not every broker is known to allow it: ${readableLevelOf(options).reason}; 'gomqctl cluster' shows what each one allows`,
     )
   queue.appendControl([queue.raiseFeatureLevel(level)], nowMs)
+}
+
+/** {@link needFeatureLevel} for the long topic of a new job. An earlier leader would ignore a trait that it lacks. */
+export function needLevelOfTraits(context: GateContext, topic: string, nowMs: number): void {
+  if (jobTraitsOf(topic).maxInterruptions !== undefined)
+    needFeatureLevel(context, FEATURE_LEVEL_JOB_INTERRUPTIONS, "a job's own maxInterruptions", nowMs)
 }
 
 function readableLevelOf(options: GateContext['options']): ReadableLevel {

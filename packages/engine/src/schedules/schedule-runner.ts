@@ -20,6 +20,7 @@ import { mappedReply, type Reply, recordsOf } from '../calls/reply.js'
 import { Deadlines } from '../collections/deadlines.js'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../context/engine-context.js'
+import { needLevelOfTraits } from '../context/feature-gate.js'
 import type { ScheduleChanges } from '../groups/operating/group-commands.js'
 import type { JobEnqueuer } from '../jobs/adding/job-enqueuer.js'
 import { newJobId } from '../jobs/adding/job-id.js'
@@ -29,7 +30,7 @@ import type { ScheduleContent } from '../state/delays/schedule-pin.js'
 import type { ScheduleProgress, ScheduleRecord } from '../state/delays/schedule-records.js'
 import type { Schedule } from '../state/delays/schedules.js'
 import { extraBytesOfSchedule } from '../state/delays/schedules.js'
-import { jobDefaultsIn } from '../state/groups/job-defaults.js'
+import { checkJobDefaults, jobDefaultsIn } from '../state/groups/job-defaults.js'
 import { isByWrongClock, type NextRun, RunTimes } from '../time/run-times.js'
 import { CatchUp } from './catch-up.js'
 import { changedFields, droppedFields } from './dropped-fields.js'
@@ -163,6 +164,7 @@ export class ScheduleRunner {
       )
     const topic = this.#port.publishHandler.checkAllowed(connection, batch, undefined, true)
     if (isOfQueue(topic)) validateJobTopic(laneOf(topic), topic)
+    needLevelOfTraits(this.#context, topic, nowMs)
     const wanted = { settings, message: scheduledMessage(batch, this.#context.options.crc32) }
     if (known !== undefined) mayPublish(topicOf(known.message), known.user)
     if (known !== undefined && settings.version < known.settings.version) return this.#whenSettled(name, onCommitted)
@@ -588,6 +590,7 @@ function withKnownStart(settings: ScheduleSettings, known: Schedule | undefined,
 /** See `Schedule.jobDefaults`. @throws GomqError INVALID_ARGUMENT */
 function storedDefaultsOf(topic: string, settings: GroupSettingsPart): string | undefined {
   if (!isOfQueue(topic)) return undefined
+  checkJobDefaults(settings)
   const stored = withJobDefaults(jobTopicOf(laneOf(topic), {}), jobDefaultsIn(settings))
   return hasJobDefaults(stored) ? stored : undefined
 }

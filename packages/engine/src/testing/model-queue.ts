@@ -220,9 +220,10 @@ export class ModelQueue implements QueueCalls {
   /** Whether the search for a poison job may keep this job from a worker that runs the others. */
   mayIsolate(row: Row, beside: readonly number[]): boolean {
     const suspects = this.rows.filter(({ id, losses }) => losses && beside.includes(id))
-    const { maxInterruptions } = this.settings
-    const mayBeAlone = ({ losses = 0, attempt, isRunning, maxAttempts = this.settings.maxAttempts }: Row) =>
-      maxInterruptions ? losses > 1 : attempt + Number(!isRunning) >= maxAttempts
+    const mayBeAlone = (each: Row) => {
+      const { losses = 0, attempt, isRunning, maxAttempts, maxInterruptions } = { ...this.settings, ...each }
+      return maxInterruptions ? losses > 1 : attempt + Number(!isRunning) >= maxAttempts!
+    }
     if (!row.losses) return suspects.some(mayBeAlone)
     return suspects.length > 0 && [row, ...suspects].some((each) => each.losses! > 1 || mayBeAlone(each))
   }
@@ -447,7 +448,7 @@ export class ModelQueue implements QueueCalls {
   #interrupt(row: Row, isShared: boolean): void {
     const { id } = row
     row.losses = (row.losses ?? 0) + 1
-    const { maxInterruptions = false } = this.settings
+    const { maxInterruptions = false } = { ...this.settings, ...row }
     if (maxInterruptions !== false) row.interruptions = (row.interruptions ?? 0) + 1
     const error = CAUSES.notBack(QUEUE_NOUNS)
     // From the third loss on, the broker's halving may have singled the job out.

@@ -14,6 +14,7 @@ import { CommittedState } from '../../src/state/committed-state.js'
 import { type ControlRecord, decodeControlBatch, encodeControlBatch } from '../../src/state/control-record.js'
 import { golden } from '../golden/golden-files.js'
 import { EngineBench } from '../support/engine-bench.js'
+import { QueueBench, queueJob } from '../support/queue-bench.js'
 
 const RAISE = { kind: 'featureLevel', level: 11, release: '0.11.0' } as const
 const LEVEL_2 = { kind: 'featureLevel', level: 2, release: '0.2.0' } as const
@@ -151,4 +152,14 @@ test('the level never falls, even if records are applied twice', () => {
   }
   expect(state.restore(encodeMsgpack([16, 4, 'r']))).toBe(1)
   expect(state.featureLevel).toBe(5)
+})
+
+test("a job's own maxInterruptions needs level 13, and a producer's default does not", () => {
+  const bench = new QueueBench()
+  const levelAfter = (job: ReturnType<typeof queueJob>) => {
+    bench.answerTo(bench.sendAdd([job]))
+    return bench.engine.stats['featureLevel']
+  }
+  expect(levelAfter(queueJob(0, { settings: { maxInterruptions: 0 } }))).toBeLessThan(13)
+  expect(levelAfter(queueJob(1, {}, { maxInterruptions: 0 }))).toBe(13)
 })

@@ -6,9 +6,10 @@ import { NATIVE } from '../support/engine-bench.js'
 import { numberOf } from '../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../support/queue-bench.js'
 
-/** Settings, with one number for each. `retryMs` and `doneMs` are a job's defaults, as `maxAttempts` is. */
+/** Settings, with one number for each. The first four are a job's defaults. */
 interface Given {
   readonly maxAttempts?: number
+  readonly maxInterruptions?: number
   readonly retryMs?: number
   readonly doneMs?: number
   readonly deadCount?: number
@@ -65,6 +66,7 @@ class SettingsModel {
 
 const numbers = {
   maxAttempts: fc.constantFrom(1, 2, 3, GROUP_DEFAULTS.maxAttempts),
+  maxInterruptions: fc.constantFrom(0, 1),
   retryMs: fc.constantFrom(100, 200),
   inWorkMax: fc.constantFrom(0, 50, 60),
 }
@@ -100,10 +102,10 @@ test('a producer changes only its own jobs, and a worker, an operator or a pin o
         model.apply(step)
         const settings = bench.state.groups.get(QUEUE)?.settings
         if (settings === undefined) continue
-        const { maxAttempts, retry, keep, inWorkMax } = settings
+        const { maxAttempts, maxInterruptions, retry, keep, inWorkMax } = settings
         const [retryMs] = 'delaysMs' in retry ? retry.delaysMs : []
         const found = { maxAttempts, retryMs, doneMs: keep!.done!.ms, deadCount: keep!.dead?.count, inWorkMax }
-        expect(found).toEqual(model.ofQueue)
+        expect({ ...found, maxInterruptions }).toEqual(model.ofQueue)
         for (const i of model.jobs.keys()) expect(bench.get(i).maxAttempts).toBe(model.ofJob(i).maxAttempts)
       }
       if (model.jobs.length > 0) expectEnds(bench, model)
@@ -168,7 +170,9 @@ function expectEnds(bench: QueueBench, model: SettingsModel): void {
   }
   expect(attempts).toEqual(model.jobs.map((_, i) => (i % 2 === 0 ? model.ofJob(i).maxAttempts : 1)))
   for (const i of model.jobs.keys()) {
-    const retry = jobTraitsOf(bench.get(i).job.topic).retry ?? bench.state.groups.get(QUEUE)!.settings.retry
+    const [own, { settings }] = [jobTraitsOf(bench.get(i).job.topic), bench.state.groups.get(QUEUE)!]
+    const retry = own.retry ?? settings.retry
+    expect(own.maxInterruptions ?? settings.maxInterruptions).toBe(model.ofJob(i).maxInterruptions)
     expect('delaysMs' in retry ? retry.delaysMs[0] : undefined).toBe(model.ofJob(i).retryMs)
   }
   for (const passedMs of [12_000, 24_000]) {
@@ -178,10 +182,18 @@ function expectEnds(bench: QueueBench, model: SettingsModel): void {
   }
 }
 
-function settingsOf({ maxAttempts, retryMs, doneMs, deadCount, inWorkMax }: Given): GroupSettingsPart {
+function settingsOf({
+  maxAttempts,
+  maxInterruptions,
+  retryMs,
+  doneMs,
+  deadCount,
+  inWorkMax,
+}: Given): GroupSettingsPart {
   const keep = { ...(doneMs && { done: { ms: doneMs } }), ...(deadCount && { dead: { count: deadCount } }) }
   return {
     maxAttempts,
+    maxInterruptions,
     inWorkMax,
     retry: retryMs ? { delaysMs: [retryMs] } : null,
     keep: doneMs || deadCount ? keep : null,

@@ -141,6 +141,7 @@ const OPTIONS: fc.Arbitrary<JobPlan>[] = [
   record({ priority: of(9, 3) }),
   record({ tenant: name }),
   record({ maxAttempts }),
+  record({ maxInterruptions: of(0, 1) }),
   record({ retry }),
   record({ key: name }),
   record({ delayMs: ms, isAtTime: fc.boolean() }),
@@ -269,6 +270,7 @@ const crashStep = weighted(
 /** The options that a program may leave out. Options that belong together are one entry. */
 const LEFT_OUT = [
   ...['kind', 'priority', 'tenant', 'maxAttempts', 'retry', 'key', 'ttlMs', 'keepMs', 'after'].map((one) => [one]),
+  ['maxInterruptions'],
   ['delayMs', 'isAtTime', 'replace', 'maxWaitMs'],
   ['unique', 'uniqueWhile'],
   ['dedupeId', 'dedupeMs', 'replace', 'maxWaitMs'],

@@ -3,7 +3,7 @@ import { GomqError } from '../errors.js'
 import { GROUP_PRIORITY_MAX } from '../limits.js'
 import { shown } from '../text/shown-value.js'
 import { isOfQueue, QUEUES_PREFIX } from '../topics/queue-names.js'
-import { JOB_TRAITS, type JobTraits, TRAIT_TABLE } from './job-trait-table.js'
+import { JOB_TRAITS, type JobTraits, TRAIT_TABLE, type Trait } from './job-trait-table.js'
 
 const IN_CHECK_ORDER = [...JOB_TRAITS.filter(({ isText }) => !isText), ...JOB_TRAITS.filter(({ isText }) => isText)]
 const IN_TOPIC_ORDER = [...JOB_TRAITS].sort((a, b) => a.position - b.position)
@@ -11,6 +11,13 @@ const RARE_TRAITS = IN_TOPIC_ORDER.slice(TRAIT_TABLE.kind.position + 1)
 
 /** The level of a long topic that marks its defaults. No trait may take this position. */
 const DEFAULTS_POSITION = 6
+
+/** The traits that can be defaults, each with its letter in that level. */
+const DEFAULT_MARKS = [
+  ['maxAttempts', 'a'],
+  ['retry', 'r'],
+  ['maxInterruptions', 'i'],
+] as const
 
 const NO_TRAITS: JobTraits = {}
 const KNOWN = new BoundedMap<string, JobTraits>(4_096)
@@ -25,6 +32,7 @@ const VALID = new BoundedMap<string, string>(4_096)
  *     $queues/emails/$9/acme/welcome/3/1000..60000     priority, tenant, kind, maxAttempts, retry
  *     $queues/emails/$0////500,5000                    retry: { delaysMs: [500, 5000] }
  *     $queues/emails/$0/////30000                      attemptTimeoutMs
+ *     $queues/emails/$0///////1                        maxInterruptions
  *
  * @throws GomqError INVALID_ARGUMENT
  */
@@ -71,14 +79,14 @@ export function validateJobTopic(group: string, topic: string): void {
 }
 
 /** The settings that a producer gives its own jobs. Those of a worker or an operator win over them. */
-export interface JobDefaults extends Pick<JobTraits, 'maxAttempts' | 'retry'> {
+export interface JobDefaults extends Pick<JobTraits, 'maxAttempts' | 'retry' | 'maxInterruptions'> {
   /** The producer's `keep.done.ms`. */
   readonly keepMs?: number | undefined
 }
 
 /**
  * Adds defaults to a long topic, as far as the job has no such traits. They stand in the places of those traits, so a
- * broker of release 0.13.0 obeys them too. One more level tells them apart, and has `keepMs`. Only a topic with
+ * broker of release 0.13.0 obeys those that it knows. One more level tells them apart, and has `keepMs`. Only a topic with
  * defaults ends with a slash.
  *
  *     $queues/emails/$0///3///a/                maxAttempts is a default
@@ -86,17 +94,16 @@ export interface JobDefaults extends Pick<JobTraits, 'maxAttempts' | 'retry'> {
  *
  * @throws GomqError INVALID_ARGUMENT
  */
-export function withJobDefaults(topic: string, { maxAttempts, retry, keepMs }: JobDefaults): string {
-  if ((maxAttempts ?? retry ?? keepMs) === undefined) return topic
+export function withJobDefaults(topic: string, defaults: JobDefaults): string {
+  const { maxAttempts, retry, maxInterruptions, keepMs } = defaults
+  if ((maxAttempts ?? retry ?? maxInterruptions ?? keepMs) === undefined) return topic
   const [group, texts] = levelsOf(topic)
   let marks = ''
-  if (maxAttempts !== undefined && !texts[TRAIT_TABLE.maxAttempts.position]) {
-    texts[TRAIT_TABLE.maxAttempts.position] = TRAIT_TABLE.maxAttempts.encode(maxAttempts)
-    marks += 'a'
-  }
-  if (retry !== undefined && !texts[TRAIT_TABLE.retry.position]) {
-    texts[TRAIT_TABLE.retry.position] = TRAIT_TABLE.retry.encode(retry)
-    marks += 'r'
+  for (const [name, mark] of DEFAULT_MARKS) {
+    const { position, encode }: Trait<unknown> = TRAIT_TABLE[name]
+    if (defaults[name] === undefined || texts[position]) continue
+    texts[position] = encode(defaults[name])
+    marks += mark
   }
   texts[DEFAULTS_POSITION] = marks + (keepMs ?? '')
   return texts[DEFAULTS_POSITION] === '' ? topic : `${group}/$${texts.join('/')}/`
@@ -111,16 +118,15 @@ export function hasJobDefaults(topic: string): boolean {
 export function splitJobDefaults(topic: string): { readonly own: string; readonly defaults: JobDefaults } {
   if (!hasJobDefaults(topic)) return { own: topic, defaults: {} }
   const [group, texts] = levelsOf(topic)
-  const [, attemptsMark, retryMark, keepMs] = /^(a)?(r)?(\d+)?/.exec(texts[DEFAULTS_POSITION]!)!
-  const { maxAttempts, retry, ...others } = jobTraitsOf(topic)
-  return {
-    own: jobTopicOf(group, { ...others, ...(!attemptsMark && { maxAttempts }), ...(!retryMark && { retry }) }),
-    defaults: {
-      ...(attemptsMark && { maxAttempts }),
-      ...(retryMark && { retry }),
-      ...(keepMs && { keepMs: Number(keepMs) }),
-    },
+  const [, marks, keepMs] = /^(\D*)(\d*)/.exec(texts[DEFAULTS_POSITION]!)!
+  const own = { ...jobTraitsOf(topic) }
+  const defaults: JobDefaults = keepMs ? { keepMs: Number(keepMs) } : {}
+  for (const [name, mark] of DEFAULT_MARKS) {
+    if (!marks!.includes(mark)) continue
+    Object.assign(defaults, { [name]: own[name] })
+    own[name] = undefined
   }
+  return { own: jobTopicOf(group, own), defaults }
 }
 
 /** A long topic with another priority. @throws GomqError INVALID_ARGUMENT */

@@ -1,6 +1,6 @@
 import { GomqError } from '../errors.js'
 import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX } from '../limits.js'
-import type { RetryDelays } from '../settings/group-setting-table.js'
+import { GROUP_INTERRUPTIONS_MAX, type RetryDelays } from '../settings/group-setting-table.js'
 import { validateRetry } from '../settings/group-settings.js'
 import { checkWhole } from '../settings/setting-checks.js'
 import { TENANT_BYTES_MAX } from '../settings/tenants.js'
@@ -26,6 +26,8 @@ export interface JobTraits {
   readonly tenant?: string | undefined
   /** Replaces the `maxAttempts` of the queue for this job. */
   readonly maxAttempts?: number | undefined
+  /** Replaces the `maxInterruptions` of the queue for this job. */
+  readonly maxInterruptions?: number | undefined
   /** Replaces the `retry` of the queue for this job. */
   readonly retry?: RetryDelays | undefined
   /** Milliseconds after which an attempt of this job fails: up to a day. Replaces the `timeoutMs` of its worker. */
@@ -33,8 +35,8 @@ export interface JobTraits {
 }
 
 /** How a trait is checked and stored. */
-interface Trait<Value> {
-  /** Its level in the long topic, counted from the priority. Positions are stored: a new trait takes 7, then 8. */
+export interface Trait<Value> {
+  /** Its level in the long topic, counted from the priority. Positions are stored: a new trait takes 8, then 9. */
   readonly position: number
   /** Set for free text, which is checked after the other traits. */
   readonly isText?: true
@@ -60,6 +62,11 @@ export const TRAIT_TABLE: TraitTable = {
   },
   tenant: { position: 1, of: (job) => job.tenant, isText: true, encode: encodeTenant, decode: String },
   maxAttempts: { position: 3, of: (job) => job.maxAttempts, ...wholeNumber('maxAttempts', 1, GROUP_ATTEMPTS_MAX) },
+  maxInterruptions: {
+    position: 7,
+    of: (job) => job.maxInterruptions,
+    ...wholeNumber('maxInterruptions', 0, GROUP_INTERRUPTIONS_MAX),
+  },
   retry: { position: 4, of: (job) => job.retry, encode: encodeRetry, decode: decodeRetry },
   attemptTimeoutMs: {
     position: 5,

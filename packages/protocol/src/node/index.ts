@@ -12,6 +12,7 @@ export {
   isShortAnswer,
   LongText,
   packedJson,
+  showsBytes,
 } from './http/packed-json.js'
 export { problemJson } from './http/problem-json.js'
 export {

@@ -116,7 +116,7 @@ export type GroupSetting<Value = unknown> = GroupSettingKind & {
 }
 
 /** Largest `maxInterruptions` of a group. With its attempts, a message has fewer starts than the log can count. */
-const GROUP_INTERRUPTIONS_MAX = 20
+export const GROUP_INTERRUPTIONS_MAX = 20
 
 /** The settings that a group need not have. `false` removes them. */
 export const REMOVABLE_SETTINGS = ['rate', 'tenants', 'keep', 'owner', 'maxInterruptions'] as const

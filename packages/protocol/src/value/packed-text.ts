@@ -2,6 +2,9 @@ import { PIECE_LENGTH, quotedPieces, slicesOf } from '../text/text-pieces.js'
 import { jsonOf } from './value-json.js'
 import { type ValueVisitor, visitValue } from './value-reader.js'
 
+/** The first bytes of `bin 8`, `bin 16` and `bin 32` in msgpack. */
+export const BINARY_FORMATS: readonly number[] = [0xc4, 0xc5, 0xc6]
+
 /**
  * A msgpack value as the JSON that readers of text get, by the rules of {@link jsonOf}. It builds no arrays or objects,
  * because one byte of a message could take 200 bytes of heap as such.
@@ -36,6 +39,18 @@ export function isPackedValue(bytes: Uint8Array): boolean {
   } catch {
     return false
   }
+}
+
+/** Whether a valid msgpack value has binary parts, which {@link packedText} turns into base64. */
+export function hasBinaryParts(bytes: Uint8Array): boolean {
+  if (!BINARY_FORMATS.some((format) => bytes.includes(format))) return false
+  const finder = {
+    isFull: false,
+    punctuation() {},
+    scalar: (value: unknown) => void (finder.isFull ||= value instanceof Uint8Array),
+  }
+  visitValue(bytes, finder)[Symbol.iterator]().next()
+  return finder.isFull
 }
 
 class JsonWriter implements ValueVisitor {

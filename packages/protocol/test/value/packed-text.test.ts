@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { answerPieces, answerStart, answerText, answerValueOf } from '../../src/node/http/packed-json.js'
 import { SeededRandom } from '../../src/testing/seeded-random.js'
-import { packedText } from '../../src/value/packed-text.js'
+import { hasBinaryParts, packedText } from '../../src/value/packed-text.js'
 import { jsonOf } from '../../src/value/value-json.js'
 import { unpackValue } from '../../src/value/value-reader.js'
 import { packValue } from '../../src/value/value-writer.js'
@@ -68,4 +68,15 @@ test('a long answer comes in short pieces that are valid Unicode, and make up it
   expect([...answerPieces(answer, true)].join('') === json.replace(`"${2n ** 60n}"`, `${2n ** 60n}`)).toBe(true)
   expect(answerStart(answer, 30)).toEqual({ start: json.slice(0, 30), length: json.length })
   expect(answerValueOf(packValue(value).subarray(0, -1))).toBeUndefined()
+})
+
+test('a value has binary parts only if it has bytes, also behind a text with their tag', () => {
+  const values = [
+    { a: 1 },
+    ['Ā', 0xc4],
+    ['Ā', { b: [Uint8Array.of(1)] }, 2],
+    new Uint8Array(300),
+    new Uint8Array(70_000),
+  ]
+  expect(values.map((value) => hasBinaryParts(packValue(value)))).toEqual([false, false, true, true, true])
 })

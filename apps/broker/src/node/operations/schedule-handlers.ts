@@ -127,8 +127,8 @@ export function scheduleHandlers(
 
 /** Gives the schedule of a queue the name, topic and group that `queue.schedule()` gives it. */
 function withQueueResolved(input: Omit<CheckedInputOf<'setSchedule'>, 'settings'>) {
-  const { queue, kind, priority, tenant, maxAttempts, attemptTimeoutMs, retry, ...change } = input
-  const traits = { kind, priority, tenant, maxAttempts, attemptTimeoutMs, retry }
+  const { queue, kind, priority, tenant, maxAttempts, maxInterruptions, attemptTimeoutMs, retry, ...change } = input
+  const traits = { kind, priority, tenant, maxAttempts, maxInterruptions, attemptTimeoutMs, retry }
   if (queue === undefined) {
     if (change.topic === undefined) refuse('the field topic is missing; give it, or queue')
     const trait = JOB_TRAIT_NAMES.find((name) => traits[name] !== undefined)

@@ -166,6 +166,7 @@ Then it enqueues up to 1,000 in each call.
     .option('--priority <n>', 'with --queue: 0 to 9; higher priorities run first', parseLimit)
     .option('--tenant <tenant>', "with --queue: the job's tenant")
     .option('--max-attempts <n>', "with --queue: overrides the queue's setting", parseCount)
+    .option('--max-interruptions <n>', "with --queue: overrides the queue's setting", parseLimit)
     .option('--attempt-timeout <time>', 'with --queue: an attempt fails after this time: 10s, 2m', parseDurationMs)
     .option('--retry <delays>', "with --queue: overrides the queue's setting: 1s..10m, or 1s,1m,1h", parseRetry)
     .addOption(new Option('-l, --lines', 'with --queue: a job for each line of standard input').conflicts('unique'))
@@ -472,6 +473,7 @@ async function payloadOf(words: readonly string[], options: AddOptions, reporter
 }
 
 /** Each trait has a flag. */
-function traitsOf({ kind, priority, tenant, maxAttempts, retry, attemptTimeout }: AddOptions): Required<JobTraits> {
-  return { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs: attemptTimeout }
+function traitsOf(options: AddOptions): Required<JobTraits> {
+  const { kind, priority, tenant, maxAttempts, maxInterruptions, retry, attemptTimeout } = options
+  return { kind, priority, tenant, maxAttempts, maxInterruptions, retry, attemptTimeoutMs: attemptTimeout }
 }

@@ -166,18 +166,17 @@ const LATE_HANDLER = `export default async (work) => {
   const [job] = [work].flat()
   if (job.value === 'postpone') await job.postpone(3_600_000)
   else if (job.value === 'nack') await job.nack()
-  else if (job.value === 'fail') await job.fail()
   else if (!job.signal.aborted) await new Promise((resolve) => job.signal.addEventListener('abort', resolve))
   await job.update({ value: 'saved' })
 }`
 
-test.for(['function', 'thread', 'batch'])('a %s saves after postpone, nack, fail and its time limit', async (how) => {
+test.for(['function', 'thread', 'batch'])('a %s saves after postpone, nack and its time limit', async (how) => {
   const queue = (await queueWorld()).mq.queue('q', { retry: { delaysMs: [3_600_000] } })
   const path = join(temporaryDirectory(), 'handler.mjs')
   writeFileSync(path, LATE_HANDLER)
   const options: object = how === 'batch' ? { batch: { size: 2, waitMs: 1 } } : {}
   queue.work(how === 'thread' ? path : (await import(path)).default, options).on('failed', () => {})
-  for (const value of ['postpone', 'nack', 'fail', 'limit']) {
+  for (const value of ['postpone', 'nack', 'limit']) {
     const job = await queue.add(value, value === 'limit' ? { attemptTimeoutMs: 200 } : {})
     await expect.poll(async () => (await job.get()).value).toBe('saved')
   }

@@ -35,15 +35,15 @@ import { WatchedCall } from './watched-call.js'
  *      |                   +-----------------------+
  *      +-------------------------------------------+
  *
- * A failed batch ends `running` or `takenOver` with `replaced` instead. `refusal` is what the program gets if it
+ * A refused save takes `decided` back to `running`. A failed batch ends `running` or `takenOver` with `replaced` instead. `refusal` is what the program gets if it
  * still tries to settle the message, and `failure` the reason of a failed outcome.
  */
 type State =
   /** No handler has the message. A loop reports each outcome at once. */
   | { readonly is: 'open' }
-  /** A handler has it. Its `ack` is reported at once, and so is its end. */
+  /** A handler has it. Its `ack` and `fail` are reported at once, and so is its end. */
   | { readonly is: 'running' }
-  /** The handler has chosen another outcome, which waits for the handler's end. It may still save and write. */
+  /** The handler wants to give the message back, which waits for its end. It may still save and write. */
   | { readonly is: 'decided'; readonly outcome: ReportedOutcome; readonly failure: unknown; readonly atMs: number }
   /** A time limit or a closing worker has stopped the handler, and the worker chooses the outcome. */
   | { readonly is: 'takenOver'; readonly refusal: GomqError; readonly hasSaved: boolean }
@@ -210,11 +210,11 @@ export class Attempt implements AttemptCalls {
   }
 
   /**
-   * A refused `nack` or `postpone`, or a commit, whose outcome the program does not know. The message is not done
+   * A refused `nack`, `postpone` or save, or a commit, whose outcome the program does not know. The message is not done
    * before it has resolved.
    */
   get unheededCall(): Promise<unknown> | undefined {
-    return this.#settlingCall?.isHeeded === false && this.outcome === undefined ? this.#settlingCall : undefined
+    return this.#settlingCall?.isUnheededAfter(this.outcome) ? this.#settlingCall : undefined
   }
 
   watch(call: WatchedCall<unknown>): void {
@@ -252,7 +252,8 @@ export class Attempt implements AttemptCalls {
   #settle(outcome: ReportedOutcome, failure?: unknown, result?: PackedResult): Promise<void> {
     if (this.#refusal !== undefined) return silent(Promise.reject(this.#refusal))
     if ('outcome' in this.#state) return this.stored
-    const waitsForEnd = this.#state.is === 'running' && outcome.kind !== 'done' && !this.held.isSettled
+    const endsMessage = outcome.kind === 'done' || outcome.kind === 'dead'
+    const waitsForEnd = this.#state.is === 'running' && !endsMessage && !this.held.isSettled
     if (!waitsForEnd) return this.#report(outcome, failure, result)
     const pauses = outcome.kind === 'paused' && this.#loss === undefined
     const decision: ReportedOutcome = pauses ? { ...outcome, hasStarted: true } : outcome
@@ -271,6 +272,11 @@ export class Attempt implements AttemptCalls {
     void silent(
       this.#report(isDelayed ? { ...outcome, delayMs: Math.max(0, outcome.delayMs! - passedMs) } : outcome, failure),
     )
+  }
+
+  /** Called when a save was refused for good. Each later run would repeat its step, and get the same refusal. */
+  dropDecision(): void {
+    if (this.#state.is === 'decided') this.#state = RUNNING
   }
 
   /**
@@ -319,7 +325,9 @@ export class Attempt implements AttemptCalls {
     const isFinal = exceedsOutputLimit(failure)
     // The refusal is why the attempt fails, whatever the handler has made of it.
     const isCause = outcome.kind === 'retry' && (isFinal || (outcome.delayMs === null && lacksRoom(failure)))
-    const isOverruled = outcome.kind === 'done' || isCause
+    // An outcome that uses no attempt would meet the same refusal for ever.
+    const isEndless = !isFailure(outcome) && (isFinal || isPermanent(failure))
+    const isOverruled = outcome.kind === 'done' || isCause || isEndless
     if (failure === undefined || !isOverruled || this.#loss !== undefined)
       return this.#owner.settle(this.held, outcome, result)
     const overruling = this.#outcomeOf(isFinal ? 'dead' : 'retry', failure)

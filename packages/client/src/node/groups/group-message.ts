@@ -66,8 +66,8 @@ const POSTPONE_RULES = optionRules<PostponeOptions>({ wholeTenant: flag, wholeGr
  * A message of a consumer group. No other consumer gets it until this consumer settles it, or until `ackTimeoutMs` has
  * passed. Settle it with `ack`, `nack`, `fail`, `release` or `postpone`; only the first of these calls counts.
  *
- * In a worker, all of them but `ack` resolve at once. The worker sends that decision when the handler has ended, behind
- * its saves. In a loop, each resolves when the broker has stored it.
+ * In a worker, `nack`, `release` and `postpone` resolve at once. The worker sends that decision when the handler has
+ * ended, behind its saves. The others, and all in a loop, resolve when the broker has stored the outcome.
  */
 export class GroupMessage<T = unknown> extends Message<T> {
   static {

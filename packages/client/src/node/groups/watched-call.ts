@@ -25,9 +25,9 @@ export class WatchedCall<T> extends Promise<T> {
     return watched
   }
 
-  /** Whether the program knows the outcome. */
-  get isHeeded(): boolean {
-    return this.#isAwaited && !this.#isPending
+  /** Whether the program does not know how the call has ended, and has not chosen an outcome by another call. */
+  isUnheededAfter(outcome: string | undefined): boolean {
+    return outcome === undefined && (!this.#isAwaited || this.#isPending)
   }
 
   // biome-ignore lint/suspicious/noThenProperty: `await` calls it with two functions, `catch` and a chain with one
@@ -51,8 +51,9 @@ export class RefusedSave extends WatchedCall<never> {
     return save
   }
 
-  override get isHeeded(): boolean {
-    return this.#isCaught
+  /** No outcome makes up for the save. */
+  override isUnheededAfter(): boolean {
+    return !this.#isCaught
   }
 
   // biome-ignore lint/suspicious/noThenProperty: `await` and `catch` call it

@@ -21,11 +21,10 @@ import { unpacked } from '../jobs/job-results.js'
 import { printAs } from '../jobs/printing.js'
 import { type SuspendOptions, type SuspendWithChildren, splitChildren, suspensionOf } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
-import { isRecord, refuse, warnOnce } from '../options/option-rules.js'
+import { isRecord, refuse } from '../options/option-rules.js'
 import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/updated-payload.js'
 import { type Objects, type Origin, objectsIn, ValueHistory } from '../payload-updates/value-history.js'
 import { silent } from '../subscribing/silent.js'
-import { nextTurn } from '../timer.js'
 import type { Checkpoint } from '../typed/arrived.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
 import { wholeCharacters } from './whole-characters.js'
@@ -158,7 +157,7 @@ export class QueueJob<
   /**
    * Stores how far the job has come, beside its payload. Later attempts get it as `job.checkpoint`. Resolves when it is
    * on disk, and waits during an outage. Let its errors end the handler. After INVALID_ARGUMENT or MESSAGE_TOO_LARGE
-   * the job is then dead at once.
+   * the job is then dead at once, also after `postpone`.
    *
    *     for (let row = job.checkpoint ?? 0; row < rows.length; row++) {
    *       await pay(rows[row])
@@ -206,7 +205,7 @@ export class QueueJob<
    * Replaces the payload that later attempts get. To resume a long job, use {@link saveCheckpoint} instead.
    *
    * Resolves when it is on disk, and `job.value` then has it too. Call it as often as you like; each value replaces the
-   * one before. It waits during an outage, and works until the handler ends or acknowledges the job. If the
+   * one before. It waits during an outage, and works until the handler ends, or calls `ack` or `fail`. If the
    * handler does not catch INVALID_ARGUMENT or MESSAGE_TOO_LARGE, the job is dead at once.
    *
    *     await job.update({ value: { ...job.value, nextPage: 8 } })
@@ -293,8 +292,6 @@ export class QueueJob<
     const save = RefusedSave.with(error)
     markRefused(this, error)
     this[internal.calls].watch(save)
-    // A decision such as `postpone` would hide the refusal.
-    void nextTurn().then(() => save.isHeeded || warnOnce('refused save', `a save was refused: ${error.message}`))
     return save
   }
 

@@ -62,7 +62,7 @@ export class ThreadAttempt implements AttemptCalls {
 
   /** See `Attempt.unheededCall`. */
   get unheededCall(): Promise<unknown> | undefined {
-    return this.#settlingCall?.isHeeded === false && this.#outcome === undefined ? this.#settlingCall : undefined
+    return this.#settlingCall?.isUnheededAfter(this.#outcome) ? this.#settlingCall : undefined
   }
 
   ack(result: PackedResult | undefined): Promise<void> {

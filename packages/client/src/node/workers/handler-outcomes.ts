@@ -79,6 +79,7 @@ export class HandlerOutcomes<T> {
   handleFailure(message: GroupMessage<T>, error: unknown): void {
     const { closing } = this.#parts
     const attempt = message[internal.attempt]
+    if (diesOfRefusal(message, error)) attempt.dropDecision()
     attempt.reportDecision()
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (attempt.lostBy !== undefined) return

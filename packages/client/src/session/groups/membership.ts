@@ -84,8 +84,9 @@ export interface Dispatch extends NumberedDispatch {
   readonly arrivedMs: number
   /** Whether the broker was nearly full when it sent the messages. */
   readonly isNearlyFull?: boolean
-  /** Set in the copy for a job with a `maxAttempts` of its own. */
+  /** Set in the copy for a job with limits of its own. */
   readonly maxAttempts?: number | undefined
+  readonly maxInterruptions?: number | undefined
 }
 
 /**
@@ -713,10 +714,10 @@ export class Membership {
   }
 }
 
-/** The dispatch for one of its messages: a copy, if that job has its own `maxAttempts`. */
+/** The dispatch for one of its messages: a copy, if that job has limits of its own. */
 function dispatchAt(dispatch: Dispatch, records: DeliveredRecords, index: number): Dispatch {
-  const { maxAttempts } = jobTraitsOf(records.topicAt(index))
-  return maxAttempts === undefined ? dispatch : { ...dispatch, maxAttempts }
+  const { maxAttempts, maxInterruptions } = jobTraitsOf(records.topicAt(index))
+  return (maxAttempts ?? maxInterruptions) === undefined ? dispatch : { ...dispatch, maxAttempts, maxInterruptions }
 }
 
 function mapOfPairs(pairs: readonly number[]): Map<number, number> {

@@ -41,6 +41,7 @@ export interface Startable {
     readonly interruptions?: number
     readonly arrivedMs: number
     readonly maxAttempts?: number | undefined
+    readonly maxInterruptions?: number | undefined
   }
   readonly offset: number
   readonly isSettled: boolean
@@ -235,8 +236,15 @@ export class StartReports<M extends Startable> {
 }
 
 /** The limits of a dispatch's messages: those of their group, unless they are jobs with their own. */
-export function limitsOf({ maxAttempts }: Startable['dispatch'], settings: GroupSettings): AttemptLimits {
-  return maxAttempts === undefined ? settings : { maxAttempts, maxInterruptions: settings.maxInterruptions }
+export function limitsOf(
+  { maxAttempts, maxInterruptions }: Startable['dispatch'],
+  settings: GroupSettings,
+): AttemptLimits {
+  if ((maxAttempts ?? maxInterruptions) === undefined) return settings
+  return {
+    maxAttempts: maxAttempts ?? settings.maxAttempts,
+    maxInterruptions: maxInterruptions ?? settings.maxInterruptions,
+  }
 }
 
 function* reportsOf<M extends Startable>(

@@ -39,8 +39,11 @@ export class RetryPolicy {
     const settings = this.#settings()
     if (this.#known?.settings !== settings)
       this.#known = { settings, attemptsMax: attemptsMaxOf(this.#group.name, settings) }
-    const maxAttempts = this.#jobs.traitsAt(offset)?.maxAttempts ?? this.#known.attemptsMax
-    return { maxAttempts, maxInterruptions: settings.maxInterruptions }
+    const own = this.#jobs.traitsAt(offset)
+    return {
+      maxAttempts: own?.maxAttempts ?? this.#known.attemptsMax,
+      maxInterruptions: own?.maxInterruptions ?? settings.maxInterruptions,
+    }
   }
 
   /** One of the broker's own causes, in the words of this group or queue. */

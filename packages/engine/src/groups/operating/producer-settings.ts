@@ -50,7 +50,7 @@ export class ProducerSettings {
 }
 
 function forWholeQueue(given: GroupSettingsPart): GroupSettingsPart {
-  return { ...given, maxAttempts: null, retry: null, keep: null, owner: null, labels: null }
+  return { ...given, maxAttempts: null, retry: null, maxInterruptions: null, keep: null, owner: null, labels: null }
 }
 
 /** A refusal would stop the producers that share their settings with a worker, and are deployed before it. */

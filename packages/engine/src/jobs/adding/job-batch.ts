@@ -21,7 +21,7 @@ import {
 } from '@gomq/protocol'
 import type { IdentifiedBatch } from '../../dedupe/id-filter.js'
 import { checkCheckpointSize } from '../../job-table/job-results.js'
-import { jobDefaultsIn } from '../../state/groups/job-defaults.js'
+import { checkJobDefaults } from '../../state/groups/job-defaults.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 
 /** A batch of a transaction, with the jobs that its messages are. */
@@ -47,7 +47,7 @@ export function checkForm(given: JobBatch, nowMs: number): void {
   validateGroupName(group)
   const { ownsMessages } = jobRulesOf(group)
   if (columns || ownsMessages || isOfQueue(topic)) for (const own of topicsIn(given)) validateJobTopic(group, own)
-  if (settings) jobDefaultsIn(settings)
+  if (settings) checkJobDefaults(settings)
   if (columns?.topics[0].some((own) => shortTopicOf(own) !== topic))
     refuse('the topic of a batch with columns is that of each job, up to its priority')
   if (columns?.delays[0].some((delay) => endOfDelay(delay, nowMs) - nowMs > DELAY_MS_MAX))

@@ -32,6 +32,7 @@ import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../../access/
 import type { Principal } from '../../access/principal.js'
 import { filterRanges } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../context/engine-context.js'
+import { needLevelOfTraits } from '../../context/feature-gate.js'
 import { dueMsAt, type Filtered, type IdentifiedBatch, type IdFilter } from '../../dedupe/id-filter.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { JobParents } from '../../job-table/job-parents.js'
@@ -132,6 +133,7 @@ export class JobEnqueuer {
     for (const each of given) {
       if (each.jobs === null) continue
       checkForm(each, nowMs)
+      for (const own of topicsIn(each)) needLevelOfTraits(this.#context, own, nowMs)
       const { group } = each.jobs
       const topic = publishedTopicOf(each.batch, each.topic)
       if (!jobRulesOf(group).ownsMessages) this.#checkGroup(group, topic, nowMs)

@@ -10,6 +10,7 @@ import {
   splitJobDefaults,
   validateKeep,
 } from '@gomq/protocol'
+import { TOPICS_IN_FORCE_MAX } from '../../limits.js'
 import type { JobAttributes } from '../jobs/job.js'
 import type { GroupHistory, KnownGroup } from './group-history.js'
 import { isStated } from './setting-authors.js'
@@ -22,26 +23,34 @@ interface InForce {
 
 /** By the long topic of a row. A queue gets a new history with each change of its settings or their authors. */
 const IN_FORCE = new WeakMap<GroupHistory, BoundedMap<string, InForce>>()
-const KNOWN_TOPICS_MAX = 1_024
 
-/** The part of a producer's settings that goes with its own jobs. @throws GomqError INVALID_ARGUMENT */
-export function jobDefaultsIn({ maxAttempts, retry, keep }: GroupSettingsPart): JobDefaults {
-  if (keep) validateKeep(keep)
-  const traits = { maxAttempts: maxAttempts ?? undefined, retry: retry ?? undefined }
-  // Making a topic checks them.
-  jobTopicOf('', traits)
-  return { ...traits, keepMs: (keep || undefined)?.done?.ms ?? undefined }
+/** The part of a producer's settings that goes with its own jobs. */
+export function jobDefaultsIn({ maxAttempts, retry, maxInterruptions, keep }: GroupSettingsPart): JobDefaults {
+  return {
+    maxAttempts: maxAttempts ?? undefined,
+    retry: retry ?? undefined,
+    maxInterruptions: maxInterruptions === false ? undefined : (maxInterruptions ?? undefined),
+    keepMs: (keep || undefined)?.done?.ms ?? undefined,
+  }
+}
+
+/** Checks a producer's settings as far as {@link jobDefaultsIn} reads them. @throws GomqError INVALID_ARGUMENT */
+export function checkJobDefaults(settings: GroupSettingsPart): void {
+  if (settings.keep) validateKeep(settings.keep)
+  // Making a topic checks its traits.
+  jobTopicOf('', jobDefaultsIn(settings))
 }
 
 /** The defaults that no worker or operator has overruled. @param queue  undefined: it does not exist */
 export function defaultsInForce(
   queue: KnownGroup | undefined,
-  { maxAttempts, retry, keepMs }: JobDefaults,
+  { maxAttempts, retry, maxInterruptions, keepMs }: JobDefaults,
 ): JobDefaults {
   const isFree = (name: Parameters<typeof isStated>[1]) => queue === undefined || !isStated(queue, name)
   return {
     ...(maxAttempts !== undefined && isFree('maxAttempts') && { maxAttempts }),
     ...(retry !== undefined && isFree('retry') && { retry }),
+    ...(maxInterruptions !== undefined && isFree('maxInterruptions') && { maxInterruptions }),
     ...(keepMs !== undefined && isFree('keep.done.ms') && { keepMs }),
   }
 }
@@ -59,7 +68,7 @@ export function ownKeepMsOf(queue: KnownGroup | undefined, { topic, keepMs }: Jo
 }
 
 function inForce(queue: KnownGroup | undefined, topic: string): InForce {
-  const known = queue?.history && IN_FORCE.getOrInsertComputed(queue.history, () => new BoundedMap(KNOWN_TOPICS_MAX))
+  const known = queue?.history && IN_FORCE.getOrInsertComputed(queue.history, () => new BoundedMap(TOPICS_IN_FORCE_MAX))
   const found = known?.get(topic) ?? resolve(queue, topic)
   known?.set(topic, found)
   return found
@@ -67,7 +76,7 @@ function inForce(queue: KnownGroup | undefined, topic: string): InForce {
 
 function resolve(queue: KnownGroup | undefined, topic: string): InForce {
   const { own, defaults } = splitJobDefaults(topic)
-  const { maxAttempts, retry, keepMs } = defaultsInForce(queue, defaults)
+  const { maxAttempts, retry, maxInterruptions, keepMs } = defaultsInForce(queue, defaults)
   const [group, traits] = [laneOf(topic), jobTraitsOf(own)]
   // A redrive policy limits a default as it limits the queue's setting.
   const attemptsMax = maxAttempts && attemptsMaxOf(group, { ...queue?.settings, maxAttempts })
@@ -76,6 +85,7 @@ function resolve(queue: KnownGroup | undefined, topic: string): InForce {
       ...traits,
       maxAttempts: traits.maxAttempts ?? attemptsMax,
       retry: traits.retry ?? retry,
+      maxInterruptions: traits.maxInterruptions ?? maxInterruptions,
     }),
     keepMs,
   }

@@ -72,12 +72,13 @@ export function isStated(queue: KnownGroup, name: StatedName): boolean {
 
 /** Those of a producer's settings that are in force neither for its queue nor for its own jobs. */
 export function ignoredOf(queue: KnownGroup, given: GroupSettingsPart): (keyof GroupSettings)[] {
-  const { maxAttempts, retry, keep, tenants } = given
+  const { maxAttempts, retry, maxInterruptions, keep, tenants } = given
   const { ms, ...count } = (keep || undefined)?.done ?? {}
   return unappliedSettings(queue.settings, {
     ...given,
     maxAttempts: isStated(queue, 'maxAttempts') ? maxAttempts : null,
     retry: isStated(queue, 'retry') ? retry : null,
+    maxInterruptions: maxInterruptions === false || isStated(queue, 'maxInterruptions') ? maxInterruptions : null,
     keep: ms == null || isStated(queue, 'keep.done.ms') ? keep : { ...keep, done: count },
     // The queue chooses `by`, and a request over HTTP has none.
     tenants: tenants && { ...tenants, by: queue.settings.tenants?.by ?? 'key' },

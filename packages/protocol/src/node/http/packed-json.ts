@@ -1,9 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { joinedPieces, quotedPieces, slicesOf } from '../../text/text-pieces.js'
-import { isPackedValue, packedPieces, packedText } from '../../value/packed-text.js'
-
-/** The first bytes of `bin 8`, `bin 16` and `bin 32` in msgpack. */
-const BINARY_FORMATS: readonly unknown[] = [0xc4, 0xc5, 0xc6]
+import { BINARY_FORMATS, hasBinaryParts, isPackedValue, packedPieces, packedText } from '../../value/packed-text.js'
 
 /** Most characters and packed bytes in an answer that becomes one text. */
 const SHORT_SIZE_MAX: number = 128 * 1024
@@ -55,6 +52,11 @@ export function answerValueOf(bytes: Uint8Array): unknown {
   const text = packedText(bytes)
   if (text === undefined || text === 'null') return text && null
   return new PackedJson(bytes, text.length <= 2 * bytes.byteLength + 256 ? text : undefined)
+}
+
+/** Whether a value from {@link answerValueOf} has bytes, which its JSON shows as base64. */
+export function showsBytes(value: unknown): boolean {
+  return value instanceof PackedJson && hasBinaryParts(value.bytes)
 }
 
 /** Like `JSON.stringify`, for an answer with values from {@link answerValueOf}. @param isExact  see `packedText` */
@@ -129,5 +131,5 @@ export function packedJson(bytes: Uint8Array | null): unknown {
 
 /** A chunk of a job's output for an answer. It has `encoding` if the handler has written bytes. */
 export function chunkJson(chunk: Uint8Array): { readonly value: unknown; readonly encoding?: 'base64' } {
-  return { value: packedJson(chunk), ...(BINARY_FORMATS.includes(chunk[0]) && { encoding: 'base64' }) }
+  return { value: packedJson(chunk), ...(BINARY_FORMATS.includes(chunk[0]!) && { encoding: 'base64' }) }
 }

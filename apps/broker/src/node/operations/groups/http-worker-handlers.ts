@@ -18,6 +18,7 @@ import {
   TAKE_BYTES_MAX,
   tenantOf,
 } from '@gomq/protocol'
+import { showsBytes } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
 import { commandAnswer } from '../command-answer.js'
@@ -188,6 +189,7 @@ function itemsOf({ parts, messages, leaseMs, startWithinMs, tenants }: Taken, { 
         kind,
         tenant,
         isBytes: (message.encoding === 'text' && !records.record(index).isText) || undefined,
+        hasBytes: showsBytes(message.value) || undefined,
       }
       items.push(Object.assign(item, message, checkpointJson(records, index)) as TakenItem)
     }

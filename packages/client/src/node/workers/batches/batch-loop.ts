@@ -136,12 +136,10 @@ export class BatchLoop<T> {
       const end = ends?.[i]
       const result = end?.status === 'fulfilled' ? end.value : undefined
       if (end?.status === 'rejected') outcomes.handleFailure(message, end.reason)
+      else if (thrown !== undefined && diesOfRefusal(message, thrown.error))
+        outcomes.handleFailure(message, thrown.error)
       else if (thrown !== undefined && !message.isSettled) {
-        if (
-          closing.interruption !== undefined ||
-          message[internal.attempt].stop.isAtCheckpoint ||
-          diesOfRefusal(message, thrown.error)
-        )
+        if (closing.interruption !== undefined || message[internal.attempt].stop.isAtCheckpoint)
           outcomes.handleFailure(message, thrown.error)
         else if (message[internal.attempt].writeFailure !== undefined)
           outcomes.handleFailure(message, message[internal.attempt].writeFailure)
