@@ -95,8 +95,9 @@ const commands = {
   start: async () => {
     await buildPrograms()
     const copy = copyProgram(root, 'apps/broker', BROKER_FILES)
-    const { NODE_FLAGS } = await import('../apps/broker/dist/node/node-flags.js')
-    become([...NODE_FLAGS, join(copy, 'apps/broker/bin/gomq.js'), ...args], copyEnv)
+    const { missingFrom } = await import('../apps/broker/dist/program/node-flags.js')
+    const missing = missingFrom({ execArgv: [], args, env: process.env })
+    become([...missing.flags, join(copy, 'apps/broker/bin/gomq.js'), ...args], { ...missing.env, ...copyEnv })
   },
   dev: () => {
     if (args.length > 0) fail("'npm run dev' takes no arguments; set options as variables, such as GOMQ_TCP for --tcp")

@@ -40,4 +40,4 @@ STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=3s --start-period=10s \
   CMD ["node", "/broker/bin/gomq-health.js"]
 # Flags may follow:  docker run gomq --log-level debug
-ENTRYPOINT ["node", "--initial-old-space-size=96", "--no-parallel-scavenge", "--max-semi-space-size=16", "/broker/bin/gomq.js"]
+ENTRYPOINT ["node", "/broker/bin/gomq.js"]

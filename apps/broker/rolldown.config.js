@@ -87,8 +87,7 @@ export default defineConfig([
       'pre-stop': 'dist/node/pre-stop.js',
       index: 'dist/node/index.js',
       testing: 'dist/node/testing/index.js',
-      // `bin/gomq.js` needs these two before it loads the rest of the program.
-      'node-flags': 'dist/node/node-flags.js',
+      // `bin/gomq.js` needs this before it loads the rest of the program.
       'compile-cache': '../../packages/protocol/src/node/compile-cache.ts',
       // The cleaner expects the script of its worker thread in its own directory.
       'cleaning-thread': fileURLToPath(new URL('node/cleaning-thread.js', import.meta.resolve('@gomq/storage'))),
@@ -97,6 +96,14 @@ export default defineConfig([
     platform: 'node',
     plugins: [licences(), buildId(), replacing(forAll), withoutUnused(), lazyBuiltins(), smallS3()],
     output: { dir, format: 'esm', chunkFileNames: '[name].js', comments: { jsdoc: false }, cleanDir: true },
+  },
+  // `bin/gomq.js` loads this before it starts Node.js again, so it shares no large chunk with the program.
+  {
+    input: 'dist/node/node-flags.js',
+    platform: 'node',
+    resolve: { alias: { '@gomq/api': fileURLToPath(new URL('../../packages/api/src/units.ts', import.meta.url)) } },
+    plugins: [lazyBuiltins()],
+    output: { file: `${dir}/node-flags.js`, format: 'esm', comments: { jsdoc: false } },
   },
   // The test broker as CommonJS, which Jest loads by default. It is one file, because `import()` does not work there.
   {

@@ -47,6 +47,7 @@ Workloads about what the broker keeps, which run only when they are named: ${Obj
   --round-trip-ms n    added to each round trip in network; even    (default: 2)
   --sync-ms n          added to each sync in network                (default: 2)
   --read-ms n          added to each read of a cold backlog         (default: 0)
+  --minutes n          how long the steady load lasts               (default: 120)
   --data-dir path      keep the data there, for --made
   --made               --data-dir was filled by an earlier run
 `

@@ -33,6 +33,7 @@ export interface Options {
   readonly roundTripMs: number
   readonly syncMs: number
   readonly readMs: number
+  readonly minutes: number
   readonly dataDirectory: string | undefined
   readonly made: boolean
 }
@@ -63,6 +64,7 @@ export function parseOptions(args: readonly string[]): Options {
       'round-trip-ms': { type: 'string', default: '2' },
       'sync-ms': { type: 'string', default: '2' },
       'read-ms': { type: 'string', default: '0' },
+      minutes: { type: 'string', default: '120' },
       'data-dir': { type: 'string' },
       made: { type: 'boolean', default: false },
     },
@@ -97,6 +99,7 @@ export function parseOptions(args: readonly string[]): Options {
     roundTripMs: numberOf('--round-trip-ms', values['round-trip-ms'], 0),
     syncMs: numberOf('--sync-ms', values['sync-ms'], 0, false),
     readMs: numberOf('--read-ms', values['read-ms'], 0, false),
+    minutes: numberOf('--minutes', values.minutes, 1),
     dataDirectory: values['data-dir'],
     made: values.made,
   }

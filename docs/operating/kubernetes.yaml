@@ -193,8 +193,6 @@ spec:
               value: $(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc:8000
             - name: GOMQ_ADVERTISE_REPLICATION
               value: $(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc:9100
-            - name: NODE_OPTIONS
-              value: --max-old-space-size=1024
           ports:
             - { name: gomq, containerPort: 9000 }
             - { name: http, containerPort: 8000 }

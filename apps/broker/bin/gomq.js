@@ -10,13 +10,14 @@ if (process.pid === 1)
     })
 
 if (isSupported) {
-  const { NODE_FLAGS } = await import('../dist/program/node-flags.js')
-  const missing = NODE_FLAGS.filter((flag) => !process.execArgv.includes(flag))
-  // Restarts the process with the flags, which Windows cannot do. Without them the broker is only slower.
+  const { missingFrom } = await import('../dist/program/node-flags.js')
+  const { execPath, execArgv, argv, env } = process
+  const missing = missingFrom({ execArgv, args: argv.slice(2), env })
+  // Restarts the process with the flags, which Windows cannot do.
   // There is no restart while V8 is profiling, because the profiler's timer would kill the new process.
-  const isProfiled = process.execArgv.some((flag) => flag.startsWith('--cpu-prof'))
-  if (missing.length > 0 && !isProfiled && process.platform !== 'win32')
-    process.execve(process.execPath, [process.execPath, ...missing, ...process.execArgv, ...process.argv.slice(1)])
+  const isProfiled = execArgv.some((flag) => flag.startsWith('--cpu-prof'))
+  if (missing.flags.length > 0 && !isProfiled && process.platform !== 'win32')
+    process.execve(execPath, [execPath, ...missing.flags, ...execArgv, ...argv.slice(1)], { ...missing.env, ...env })
   const { loadWithCompileCache } = await import('../dist/program/compile-cache.js')
   await loadWithCompileCache(new URL('..', import.meta.url), () => import('../dist/program/gomq.js'))
 } else {

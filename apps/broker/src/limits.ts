@@ -192,6 +192,9 @@ export const OIDC_EXCHANGES_MAX = 32
  */
 export const CLIENT_HISTORY_ENTRIES_MAX = { troubled: 10_000, unauthenticated: 2_000, closed: 2_000 } as const
 
+/** The memory of a full history of clients. With less, it has fewer entries in proportion. */
+export const CLIENT_HISTORY_BYTES_MAX: number = 17 * 1024 * 1024
+
 /** Client ids of which the history knows whether they came again. It has at most as many entries. */
 export const CLIENT_HISTORY_IDS_MAX = 14_000
 

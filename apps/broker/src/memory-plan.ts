@@ -1,5 +1,5 @@
 import { VALUE_ELEMENTS_MAX } from '@gomq/protocol'
-import { JSON_ELEMENT_BYTES } from './limits.js'
+import { CLIENT_HISTORY_BYTES_MAX, JSON_ELEMENT_BYTES } from './limits.js'
 
 const MIB: number = 1024 * 1024
 
@@ -23,6 +23,10 @@ export interface MemoryPlan {
   readonly activeIndexBytesMax: number
   /** For the keys of one pass of compaction. */
   readonly compactionKeyBytes: number
+  /** For what the cleaner remembers of the batches in sealed segments. */
+  readonly digestCacheBytes: number
+  /** For the history of clients. */
+  readonly clientHistoryBytes: number
   /** For the new messages that all groups hold ready. */
   readonly groupsBufferBytesMax: number
   /** For the next messages of all tenants. */
@@ -61,6 +65,8 @@ export function memoryPlan(memoryBytes: number = Number.POSITIVE_INFINITY): Memo
     indexCacheBytes: part(1 / 32, 64 * MIB),
     activeIndexBytesMax: part(1 / 12),
     compactionKeyBytes: part(1 / 16, 64 * MIB),
+    digestCacheBytes: part(1 / 32, 32 * MIB),
+    clientHistoryBytes: part(1 / 32, CLIENT_HISTORY_BYTES_MAX),
     groupsBufferBytesMax: part(1 / 32, 32 * MIB),
     tenantsBufferBytesMax: part(1 / 16, 32 * MIB),
     partialFramesBytesMax: part(1 / 10, 256 * MIB),

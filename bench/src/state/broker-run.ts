@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { brokerArgs } from '../systems/gomq.js'
+import { brokerArgs, startIn } from '../systems/gomq.js'
 import { askProbe } from './idle-loop.js'
 import type { ProbeAnswer, ProbeRequest } from './probe.js'
 
@@ -48,7 +48,7 @@ export class BrokerRun implements AsyncDisposable {
   /**
    * Starts the built broker.
    * @param options.probe     whether {@link ask} is needed; makes the start slower
-   * @param options.memoryMib  gives it the heap, and so the limits, that it has in a container of this size
+   * @param options.memoryMib  gives it the flags, and so the limits, that it has in a container of this size
    * @param options.logLevel  `debug` by default, at which the broker writes a line for each client
    */
   static async start(
@@ -63,11 +63,12 @@ export class BrokerRun implements AsyncDisposable {
     const probe = ['--expose-gc', '--import', new URL('./probe.js', import.meta.url).href]
     const { logLevel = 'debug' } = options
     const args = ['--data-dir', dataDirectory, '--tcp', '127.0.0.1:0', '--http', '127.0.0.1:0', '--log-level', logLevel]
-    const heap = options.memoryMib === undefined ? [] : [`--max-old-space-size=${options.memoryMib / 2}`]
-    const nodeArgs = [...heap, ...(options.probe ? probe : []), ...brokerArgs(false)]
+    const small = options.memoryMib === undefined ? undefined : startIn(options.memoryMib)
+    const nodeArgs = [...(options.probe ? probe : []), ...brokerArgs(false, small?.flags)]
     const startedMs = performance.now()
     const child = spawn(process.execPath, [...nodeArgs, ...args, ...(options.args ?? [])], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      env: { ...small?.env, ...process.env },
     })
     const endChild = () => void child.kill('SIGKILL')
     process.once('exit', endChild)

@@ -19,6 +19,8 @@ export interface StateContext {
   readonly syncMs: number
   /** What the workload `cold-backlog` adds to each read of a file. */
   readonly readMs: number
+  /** How long the workload `steady-load` lasts. */
+  readonly minutes: number
   /** An existing or new data directory that is kept; undefined: a temporary one. */
   readonly dataDirectory: string | undefined
   /** Whether an earlier run has already filled {@link dataDirectory}. */

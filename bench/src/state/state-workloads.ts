@@ -25,6 +25,7 @@ import { snapshotPauses } from './snapshot-pauses.js'
 import { sqs } from './sqs.js'
 import { start } from './start.js'
 import type { Row, StateContext } from './state-context.js'
+import { steadyLoad } from './steady-load.js'
 import { tenantRate, tenantWait } from './tenants.js'
 import { waitingJobs, waitingMemory } from './waiting-jobs.js'
 import { writeAmplification } from './write-amplification.js'
@@ -45,6 +46,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   'flows-and-queues': flowsAndQueues,
   memory,
   capacity,
+  'steady-load': steadyLoad,
   'write-amplification': writeAmplification,
   archive,
   delayed,

@@ -43,8 +43,15 @@ const BROKER_MAIN: string = fileURLToPath(new URL('../bin/gomq.js', BROKER_URL))
 const BROKER_UNBUNDLED = fileURLToPath(new URL('./node/main.js', BROKER_URL))
 
 /** The Node.js flags that the broker runs with. Outside the benchmark it restarts itself with them, if it can. */
-const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', BROKER_URL).href)) as {
+const { NODE_FLAGS, missingFrom } = (await import(new URL('./node/node-flags.js', BROKER_URL).href)) as {
   readonly NODE_FLAGS: readonly string[]
+  missingFrom(start: { execArgv: string[]; args: []; env: object }): NodeStart
+}
+
+/** Flags of Node.js, and variables. */
+interface NodeStart {
+  readonly flags: readonly string[]
+  readonly env: Record<string, string>
 }
 
 /** GoMQ with its defaults. */
@@ -93,8 +100,15 @@ export function startGomq(
 }
 
 /** The `node` arguments that start a broker: flags, then the program. The caller appends the broker's options. */
-export function brokerArgs(isProfiled: boolean): readonly string[] {
-  return [...NODE_FLAGS, ...nodeArgs(isProfiled), isProfiled ? BROKER_UNBUNDLED : BROKER_MAIN]
+export function brokerArgs(isProfiled: boolean, flags: readonly string[] = NODE_FLAGS): readonly string[] {
+  return [...flags, ...nodeArgs(isProfiled), isProfiled ? BROKER_UNBUNDLED : BROKER_MAIN]
+}
+
+/** What a broker gives itself in a container with this memory. */
+export function startIn(memoryMib: number): NodeStart {
+  const heap = `--max-old-space-size=${memoryMib / 2}`
+  const { flags, env } = missingFrom({ execArgv: [heap], args: [], env: {} })
+  return { flags: [heap, ...flags], env }
 }
 
 /** Node.js flags for our servers: those in `GOMQ_BENCH_NODE_ARGS`, plus the profiler's flags if `isProfiled`. */

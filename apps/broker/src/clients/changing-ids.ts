@@ -1,4 +1,3 @@
-import { CLIENT_HISTORY_IDS_MAX } from '../limits.js'
 import { FairMap } from './fair-map.js'
 
 /** A client changes its id if this many connections in a row have had ids that never came again. */
@@ -38,7 +37,11 @@ export interface IdUse extends Traits {
  * their ids. A dead device does not return either, so only its traits tell it from a script behind the same router.
  */
 export class ChangingIds {
-  readonly #uses = new FairMap<IdUse>(CLIENT_HISTORY_IDS_MAX, ({ owner }) => owner)
+  readonly #uses: FairMap<IdUse>
+
+  constructor(idsMax: number) {
+    this.#uses = new FairMap(idsMax, ({ owner }) => owner)
+  }
 
   /** Notes a connection of a client, which may never have an event. @param key  its user and id */
   handleConnected(key: string): void {

@@ -1,6 +1,11 @@
 import { type ClientEvent, isDrop, type TroubledClient } from '@gomq/api'
 import { accountOf } from '@gomq/engine'
-import { CLIENT_HISTORY_ENTRIES_MAX, CLIENT_HISTORY_TEXT_LENGTH_MAX } from '../limits.js'
+import {
+  CLIENT_HISTORY_BYTES_MAX,
+  CLIENT_HISTORY_ENTRIES_MAX,
+  CLIENT_HISTORY_IDS_MAX,
+  CLIENT_HISTORY_TEXT_LENGTH_MAX,
+} from '../limits.js'
 import { ChangingIds, type ConnectionSpan, type IdUse } from './changing-ids.js'
 import { FairMap } from './fair-map.js'
 
@@ -31,13 +36,20 @@ export interface HistoryEntry {
  * user or host that has filled it.
  */
 export class ClientHistory {
-  readonly #parts = {
-    troubled: new FairMap(CLIENT_HISTORY_ENTRIES_MAX.troubled, ownerOf),
-    unauthenticated: new FairMap(CLIENT_HISTORY_ENTRIES_MAX.unauthenticated, ownerOf),
-    closed: new FairMap(CLIENT_HISTORY_ENTRIES_MAX.closed, ownerOf),
-  }
-  readonly #changingIds = new ChangingIds()
+  readonly #parts: Record<keyof typeof CLIENT_HISTORY_ENTRIES_MAX, FairMap<HistoryEntry>>
+  readonly #changingIds: ChangingIds
   #sequence = 0
+
+  constructor(bytesMax: number = CLIENT_HISTORY_BYTES_MAX) {
+    const fitting = (count: number) => Math.ceil((count * bytesMax) / CLIENT_HISTORY_BYTES_MAX)
+    const { troubled, unauthenticated, closed } = CLIENT_HISTORY_ENTRIES_MAX
+    this.#parts = {
+      troubled: new FairMap(fitting(troubled), ownerOf),
+      unauthenticated: new FairMap(fitting(unauthenticated), ownerOf),
+      closed: new FairMap(fitting(closed), ownerOf),
+    }
+    this.#changingIds = new ChangingIds(fitting(CLIENT_HISTORY_IDS_MAX))
+  }
 
   handleConnected({ clientId, user }: { readonly clientId: string; readonly user: string | undefined }): void {
     this.#changingIds.handleConnected(idKeyOf(user, shortened(clientId)))

@@ -32,11 +32,12 @@ interface Client {
 
 /** Turns the events of connections into the history of their clients. Only the first cause of an end counts. */
 export class HistoryRecorder {
-  readonly history: ClientHistory = new ClientHistory()
+  readonly history: ClientHistory
   readonly #clients = new Map<Peer, Client>()
   readonly #nowMs: () => number
 
-  constructor(nowMs: () => number) {
+  constructor(nowMs: () => number, historyBytes?: number) {
+    this.history = new ClientHistory(historyBytes)
     this.#nowMs = nowMs
   }
 

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { addUser, authorizationOf, ROOT } from '../../support/clients/users.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 
-/** The heap that Node.js takes in a container of 256 MiB. */
+/** The heap that a broker takes in a container of 256 MiB. */
 const HEAP_MIB = 128
 const DAY_MS = 86_400_000
 
@@ -128,7 +128,7 @@ test.for([
     const metrics = await fetch(`${broker.httpUrl}/metrics`, { headers: { authorization: authorizationOf(ROOT) } })
     expect(Number(/^gomq_memory_fill_ratio (\S+)/m.exec(await metrics.text())![1])).toBeGreaterThan(0.95)
     const queued = (await shop.mq.queue('shop/crawl').counts()).queued
-    console.log(`small container: ${broker.rssMaxMiB} MiB at the highest, with ${queued} jobs`)
+    expect(broker.rssMaxMiB).toBeLessThan(2 * HEAP_MIB)
     await Promise.all([shop.mq.close(), hr.mq.close()])
 
     await broker.kill()
@@ -137,7 +137,7 @@ test.for([
     expect((await shopAgain.mq.queue('shop/crawl').counts()).queued).toBe(queued)
     await expect(FILLERS['jobs that are open']!(shopAgain, -1, 2000)).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' })
     await runJob(hrAgain)
-    console.log(`small container: ${broker.rssMaxMiB} MiB at the highest after the start`)
+    expect(broker.rssMaxMiB).toBeLessThan(2 * HEAP_MIB)
     await Promise.all([shopAgain.mq.close(), hrAgain.mq.close()])
   },
 )

@@ -141,9 +141,12 @@ test.each([
   ['1.5Gi', 768],
   ['16Gi', 8192],
   ['2G', 953],
-])('a memory limit of %s gives a heap of %i MiB', async (memory, heapMib) => {
-  const env = await brokerEnv({ resources: { limits: { memory } } })
-  expect(env.get('NODE_OPTIONS')).toBe(`--max-old-space-size=${heapMib}`)
+])('a memory limit of %s gives a restore a heap of %i MiB, and a broker no flag', async (memory, heapMib) => {
+  const resources = { limits: { memory } }
+  expect((await brokerEnv({ resources })).has('NODE_OPTIONS')).toBe(false)
+  expect(JSON.stringify(await render({ ...RELEASES['a restore'], resources }))).toContain(
+    `"--max-old-space-size=${heapMib}"`,
+  )
 })
 
 test('releases of one name in different namespaces are different clusters in a shared etcd', async () => {
@@ -165,7 +168,7 @@ test('releases of one name in different namespaces are different clusters in a s
 
 test("a variable in `env` replaces the chart's own, and the others are added", async () => {
   const env = [
-    { name: 'NODE_OPTIONS', value: '--trace-warnings' },
+    { name: 'GOMQ_INSECURE', value: 'true' },
     { name: 'GOMQ_SEGMENT_BYTES', value: '100000000' },
   ]
   const { template } = find(await render({ env }), 'StatefulSet', 'mq-gomq').spec as IStatefulSetSpec

@@ -1,7 +1,16 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { connect, jobKind } from '@gomq/client'
+import { missing, pathOf } from '@gomq/test-support/node'
 import { expect, test } from 'vitest'
 import { sharedBroker } from '../../support/processes/shared-broker.js'
-import { skipWithoutPython, startPythonFile } from '../../support/workers/worker-process.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
+import {
+  PYTHON_PACKAGE,
+  skipWithoutPython,
+  startProgram,
+  startPythonFile,
+} from '../../support/workers/worker-process.js'
 
 const broker = sharedBroker()
 
@@ -100,8 +109,11 @@ if __name__ == '__main__':
     gomq.work(files)
 `
 
-test('a Buffer in a pydantic model arrives as its bytes, or its job is dead and names the cure', async () => {
-  startPythonFile(MODEL_WORKER, { URL: broker.httpUrl })
+test('a Buffer in a pydantic model arrives as its bytes, or its job is dead and names the cure', async ({ skip }) => {
+  skip(missing('fastapi') !== undefined, missing('fastapi'))
+  const program = join(temporaryDirectory(), 'program.py')
+  writeFileSync(program, MODEL_WORKER)
+  startProgram(pathOf('fastapi')!, ['-B', program], { env: { PYTHONPATH: PYTHON_PACKAGE, URL: broker.httpUrl } })
   await using mq = await connect(broker.url)
   const run = async (kind: string, data: unknown) =>
     (await mq.queue('files').add({ file: { data } }, { kind })).result()

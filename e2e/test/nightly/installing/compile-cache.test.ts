@@ -33,7 +33,7 @@ test("the image's last step fills the caches, its programs read them, and other 
   await using broker = await BrokerProcess.start({
     main: join(image, 'broker/bin/gomq.js'),
     args: ['--mqtt', 'off'],
-    // The Helm chart sets this flag.
+    // A broker in a container gives itself this flag.
     env: { ...DEBUG, NODE_OPTIONS: '--max-old-space-size=1024' },
   })
   await broker.stop()

@@ -9,10 +9,12 @@ import { nodeProgram } from './node-program.js'
 
 /** The broker's program in this repository. */
 export const BROKER_MAIN: string = fileURLToPath(new URL('../../../../apps/broker/bin/gomq.js', import.meta.url))
-/** `npm start` and the image pass these flags too. Without them a broker starts Node.js a second time, to add them. */
-export const { NODE_FLAGS } = (await import(
-  new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href
-)) as { readonly NODE_FLAGS: readonly string[] }
+/** `npm start` passes the missing flags too. Without them a broker starts Node.js a second time, to add them. */
+export const { missingFrom } = (await import(
+  new URL('./program/node-flags.js', import.meta.resolve('@gomq/broker')).href
+)) as {
+  missingFrom(start: { execArgv: readonly string[]; args: string[]; env: object }): { flags: string[]; env: object }
+}
 const READY_WITHIN_MS = 60_000
 /**
  * Windows has no signals between processes. There the test sends a message, and the broker acts as if a signal had
@@ -167,12 +169,13 @@ export class BrokerProcess {
     const listeners = ['--tcp', this.#tcp, '--http', this.#http, '--mqtt', 'off']
     const flags = ['--data-dir', this.dataDirectory, ...listeners, ...args]
     const messages = TAKES_MESSAGES ? ['--import', MESSAGE_TO_SIGNAL] : []
+    const missing = missingFrom({ execArgv: nodeArgs, args: flags, env })
     // Another version of Node.js may not know the flags.
-    const node = nodeProgram() === process.execPath ? [process.execPath, ...NODE_FLAGS] : [nodeProgram()]
+    const node = nodeProgram() === process.execPath ? [process.execPath, ...missing.flags] : [nodeProgram()]
     const [program, ...rest] = [...under, ...node, ...messages, ...nodeArgs, main, ...flags]
     const child = spawn(program!, rest, {
       stdio: ['ignore', 'pipe', 'pipe', ...(TAKES_MESSAGES ? (['ipc'] as const) : [])],
-      env: { ...process.env, ...OF_TESTS, ...env },
+      env: { ...missing.env, ...process.env, ...OF_TESTS, ...env },
     })
     this.#child = child
     this.#ended = new Promise((resolve) => child.once('exit', (code) => resolve(code)))

@@ -68,13 +68,17 @@
 {{ include "gomq.sharedEnv" . }}
 {{- end }}
 
-{{/* The variables of a broker that the restore Job needs too. */}}
-{{- define "gomq.sharedEnv" -}}
+{{/* The variables of the restore Job. It gets the heap that a broker gives itself: half of the memory limit. */}}
+{{- define "gomq.restoreEnv" -}}
 {{- $limit := .Values.resources.limits.memory -}}
 {{- $unit := regexFind "[A-Za-z]+" $limit -}}
 {{- $bytes := mulf (trimSuffix $unit $limit) (get (dict "M" 1e6 "G" 1e9 "Mi" 1048576 "Gi" 1073741824) $unit) -}}
-# Half of the memory limit, in MiB. The broker plans with at most twice its heap.
 - { name: NODE_OPTIONS, value: --max-old-space-size={{ div (int64 $bytes) 2097152 }} }
+{{ include "gomq.sharedEnv" . }}
+{{- end }}
+
+{{/* The variables of a broker that the restore Job needs too. */}}
+{{- define "gomq.sharedEnv" -}}
 {{- with .Values.archive.region }}
 - { name: AWS_REGION, value: {{ quote . }} }
 {{- end }}

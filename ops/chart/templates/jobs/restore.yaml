@@ -54,7 +54,7 @@ spec:
             - {{ printf "--to=%s" . | quote }}
             {{- end }}
           env:
-            {{- include "gomq.env" (list "gomq.sharedEnv" .) | nindent 12 }}
+            {{- include "gomq.env" (list "gomq.restoreEnv" .) | nindent 12 }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:

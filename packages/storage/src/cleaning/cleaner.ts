@@ -98,6 +98,8 @@ export interface CleanerOptions {
    * compaction takes more passes.
    */
   readonly keyBytesMax?: number
+  /** Memory for facts about batches, in bytes; 32 MiB by default. With less, the cleaner reads segments more often. */
+  readonly digestCacheBytes?: number
   /**
    * Called after each read of a segment; settles when the cleaner may continue. It lets other work run. By default only
    * microtasks that are already waiting run.
@@ -111,6 +113,7 @@ export function createCleaner(options: CleanerOptions): Cleaner {
   const work = new LocalCleaningWork(
     { fs, crc32, inflate, deflate, pause },
     options.keyBytesMax ?? COMPACTION_KEY_BYTES_DEFAULT,
+    options.digestCacheBytes,
   )
   return new LogCleaner(work, options.segmentBytes ?? SEGMENT_BYTES_DEFAULT)
 }

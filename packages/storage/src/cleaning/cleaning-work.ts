@@ -132,14 +132,14 @@ export class LocalCleaningWork implements CleaningWork {
   #hasChecked = false
 
   /** @param keyBytesMax  memory for keys in a compaction pass, from 1 byte to 1 GiB */
-  constructor(context: WalkContext, keyBytesMax: number) {
+  constructor(context: WalkContext, keyBytesMax: number, digestCacheBytes?: number) {
     invariant(
       keyBytesMax >= 1 && keyBytesMax <= COMPACTION_KEY_BYTES_LIMIT,
       `keyBytesMax ${keyBytesMax} is outside 1 to ${COMPACTION_KEY_BYTES_LIMIT}`,
     )
     this.#context = context
     this.#keyBytesMax = keyBytesMax
-    this.#ledger = new SegmentLedger(context)
+    this.#ledger = new SegmentLedger(context, digestCacheBytes)
   }
 
   async begin({ segments, rules }: Parameters<CleaningWork['begin']>[0]): Promise<void> {

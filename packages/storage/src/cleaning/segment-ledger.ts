@@ -23,13 +23,15 @@ interface Entry {
  */
 export class SegmentLedger {
   readonly #context: WalkContext
+  readonly #cacheBytes: number
   readonly #entries = new Map<string, Entry>()
   /** Entries with a digest in memory, the least recently used first. */
   readonly #loaded = new Set<Entry>()
   #filters = ''
   #resurveyedBytes = 0
 
-  constructor(context: WalkContext) {
+  constructor(context: WalkContext, cacheBytes: number = DIGEST_CACHE_BYTES) {
+    this.#cacheBytes = cacheBytes
     this.#context = context
   }
 
@@ -110,7 +112,7 @@ export class SegmentLedger {
     let bytes = 0
     for (const { digest: loaded } of this.#loaded) bytes += loaded!.memoryBytes
     for (const oldest of this.#loaded) {
-      if (bytes <= DIGEST_CACHE_BYTES || oldest === entry) return
+      if (bytes <= this.#cacheBytes || oldest === entry) return
       bytes -= oldest.digest!.memoryBytes
       oldest.digest = undefined
       this.#loaded.delete(oldest)

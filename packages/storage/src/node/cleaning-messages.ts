@@ -7,6 +7,7 @@ export interface CleaningThreadData {
   /** The staging directory of the data directory that this process has locked. */
   readonly fence: Fence | undefined
   readonly keyBytesMax: number
+  readonly digestCacheBytes: number | undefined
   readonly pauseMs: number
   readonly fileMode: number
 }

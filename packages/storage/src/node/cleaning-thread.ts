@@ -5,10 +5,10 @@ import { type CleaningAnswer, type CleaningCall, type CleaningThreadData, plainE
 import { nodeFileSystem } from './node-file-system.js'
 
 // The thread that `createWorkerCleaner` starts. It executes one call at a time.
-const { fence, keyBytesMax, pauseMs, fileMode } = workerData as CleaningThreadData
+const { fence, keyBytesMax, digestCacheBytes, pauseMs, fileMode } = workerData as CleaningThreadData
 const pause = () => new Promise<void>((resolve) => setTimeout(resolve, pauseMs))
 const fs = nodeFileSystem(undefined, fence === undefined ? [] : [fence], fileMode)
-const work = new LocalCleaningWork({ fs, crc32, inflate, deflate, pause }, keyBytesMax)
+const work = new LocalCleaningWork({ fs, crc32, inflate, deflate, pause }, keyBytesMax, digestCacheBytes)
 
 parentPort!.on('message', ({ id, method, argument }: CleaningCall) => {
   const run = work[method] as (argument: unknown) => ReturnType<CleaningWork[typeof method]>

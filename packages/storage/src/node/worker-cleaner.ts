@@ -9,7 +9,8 @@ import { type CleaningAnswer, type CleaningCall, type CleaningThreadData, errorF
 import { PRIVATE_MODE } from './node-file-system.js'
 
 /** Options of a cleaner that has its own thread. */
-export interface WorkerCleanerOptions extends Pick<CleanerOptions, 'segmentBytes' | 'keyBytesMax'> {
+export interface WorkerCleanerOptions
+  extends Pick<CleanerOptions, 'segmentBytes' | 'keyBytesMax' | 'digestCacheBytes'> {
   /** Pause of the thread after each read of 256 KiB, in ms, 0 or more; 2 by default, which limits it to 130 MB/s. */
   readonly pauseMs?: number
   /** Permissions of new files; by default those of `nodeFileSystem`. */
@@ -44,10 +45,11 @@ class ThreadCleaner implements WorkerCleaner {
     | undefined
   #closing: Promise<void> | undefined
 
-  constructor({ segmentBytes, keyBytesMax, pauseMs, fileMode }: WorkerCleanerOptions) {
+  constructor({ segmentBytes, keyBytesMax, digestCacheBytes, pauseMs, fileMode }: WorkerCleanerOptions) {
     this.#segmentBytes = segmentBytes ?? SEGMENT_BYTES_DEFAULT
     this.#data = {
       keyBytesMax: keyBytesMax ?? COMPACTION_KEY_BYTES_DEFAULT,
+      digestCacheBytes,
       pauseMs: pauseMs ?? CLEANING_PAUSE_MS,
       fileMode: fileMode ?? PRIVATE_MODE,
     }

@@ -5,7 +5,6 @@ import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import type { Configuration } from '../../../../apps/broker/src/node/configuration/configuration.js'
 import { loadConfiguration } from '../../../../apps/broker/src/node/configuration/load-configuration.js'
-import { NODE_FLAGS } from '../../../../apps/broker/src/node/node-flags.js'
 import { environmentOf, instructionsOf, lastStage } from '../../src/dockerfile.js'
 
 const root = new URL('../../../../', import.meta.url)
@@ -63,7 +62,7 @@ describe('the image', () => {
   test('starts the program of the package without a shell in between', () => {
     const [program, ...rest] = JSON.parse(lastStage(dockerfile, 'ENTRYPOINT')[0]!) as string[]
     const file = rest.pop()
-    expect([program, rest]).toEqual(['node', NODE_FLAGS])
+    expect([program, rest]).toEqual(['node', []])
     expect(lastStage(dockerfile, 'COPY')[0]).toBe('--from=build /broker /broker')
     expect(existsSync(new URL(file!.replace('/broker/', 'apps/broker/'), root)), file).toBe(true)
   })
