@@ -59,8 +59,9 @@ class Attempt:
     """Sends what a handler does to the broker, in order, and decides the outcome.
 
     The first decision counts: a time limit, a hand-over, a refused chunk, `postpone` or `fail`. Without one, the
-    handler's own end counts. Only a refusal that each run would get again overrules it. The outcome is reported only when the handler has ended, so that no other attempt runs
-    beside it. A thread of its own sends the requests, from the first one on.
+    handler's own end counts. Only a refusal that each run would get again overrules it. The outcome is reported
+    only when the handler has ended, so that no other attempt runs beside it. A thread of its own sends the requests,
+    from the first one on.
 
     Attributes:
         is_lost: Whether the lease has ended without this worker.

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { ClientHistory } from '../../src/clients/client-history.js'
+import { memoryPlan } from '../../src/memory-plan.js'
 
 const LOST = {
   clientId: 'till',
@@ -63,4 +64,10 @@ test('long texts are cut between characters', () => {
   const [long, short] = [`a${'😀'.repeat(9000)}`, `a${'😀'.repeat(127)}…`]
   history.add({ ...LOST, clientId: long, message: long }, false, 0)
   expect(eventsOf(history)).toMatchObject([{ clientId: short, message: short }])
+})
+
+test('a broker with 256 MiB keeps a sixth of the entries', () => {
+  const history = new ClientHistory(memoryPlan(256 * 2 ** 20).clientHistoryBytes)
+  for (let id = 0; id < 2_000; id++) history.add({ ...LOST, clientId: `till ${id}` }, true, id)
+  expect(eventsOf(history)).toHaveLength(1_765)
 })

@@ -86,8 +86,8 @@ export interface JobDefaults extends Pick<JobTraits, 'maxAttempts' | 'retry' | '
 
 /**
  * Adds defaults to a long topic, as far as the job has no such traits. They stand in the places of those traits, so a
- * broker of release 0.13.0 obeys those that it knows. One more level tells them apart, and has `keepMs`. Only a topic with
- * defaults ends with a slash.
+ * broker of release 0.13.0 obeys those that it knows. One more level tells them apart, and has `keepMs`. Only a
+ * topic with defaults ends with a slash.
  *
  *     $queues/emails/$0///3///a/                maxAttempts is a default
  *     $queues/emails/$0///3/500//r3600000/      maxAttempts is the job's own; retry and keepMs are defaults

@@ -35,8 +35,9 @@ import { WatchedCall } from './watched-call.js'
  *      |                   +-----------------------+
  *      +-------------------------------------------+
  *
- * A refused save takes `decided` back to `running`. A failed batch ends `running` or `takenOver` with `replaced` instead. `refusal` is what the program gets if it
- * still tries to settle the message, and `failure` the reason of a failed outcome.
+ * A refused save takes `decided` back to `running`. A failed batch ends `running` or `takenOver` with `replaced`
+ * instead. `refusal` is what the program gets if it still tries to settle the message, and `failure` the reason of a
+ * failed outcome.
  */
 type State =
   /** No handler has the message. A loop reports each outcome at once. */
