@@ -84,9 +84,8 @@ export class ExportWriter {
     this.#count++
     if (job !== undefined) this.#jobCount++
     if (dueMs !== undefined) this.#delayedCount++
-    // An ended job is imported only after a user has changed its state.
-    const notInto = job && (this.#filters.includes(job.queue) || isJobEnd(job.state) ? [] : this.#origin)
-    const line = `${JSON.stringify({ ...exportedMessage(batch, record, dueMs, found, checkpoint?.value), notInto })}\n`
+    const message = exportedMessage(batch, record, dueMs, found, checkpoint?.value)
+    const line = `${JSON.stringify({ ...message, notInto: job && this.#origin })}\n`
     if (job === undefined || (job.state !== 'blocked' && !this.#isKept(job, record))) return this.#output.write(line)
     const isInLine = found!.isExclusive || job.state !== 'blocked'
     if (isInLine) for (const lock of locksOf(job, record)) this.#kept.add(lock)

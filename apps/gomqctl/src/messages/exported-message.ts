@@ -7,6 +7,7 @@ import {
   decodeUtf8,
   errorMessage,
   groupOfQueue,
+  isJobEnd,
   JOB_ID_PATTERN,
   jobTopicOf,
   parseJsonText,
@@ -50,16 +51,18 @@ export interface ExportedMessage extends ExportedContent {
   readonly exclusive?: true
   /** The checkpoint of the job, as msgpack. */
   readonly checkpoint?: ExportedBytes
+  /** The job had ended before the export. If its `state` says otherwise, a user wants it to run again. */
+  readonly hasEnded?: true | undefined
   /**
-   * For a job: the ids of its log, where an import checks whether it has run. Empty if the export has named its queue,
-   * or the job has ended. Missing if that is not known, as in exports of 0.6.0.
+   * For a job: the ids of its log, where an import checks whether it has run. Missing or empty if the log is not known,
+   * as in exports of 0.6.0, and in those that releases before 0.14.0 made of a named queue.
    */
   readonly notInto?: readonly string[] | undefined
 }
 
 /** A job to import, and where it came from. */
 export interface ImportedJob extends ExportedJob {
-  readonly origin: Pick<ExportedMessage, 'topic' | 'offset' | 'timestamp' | 'notInto'>
+  readonly origin: Pick<ExportedMessage, 'topic' | 'offset' | 'timestamp' | 'notInto' | 'hasEnded'>
   readonly reached: { readonly isExclusive: true | undefined; readonly checkpoint: Uint8Array | undefined }
 }
 
@@ -79,6 +82,7 @@ export function exportedMessage(
   return {
     topic: job ? jobTopicOf(groupOfQueue(job.queue), job) : publishedTopicOf(batch),
     ...(job && { job }),
+    ...(job && isJobEnd(job.state) && { hasEnded: true }),
     ...(isExclusive && { exclusive: true }),
     ...(checkpoint && { checkpoint: exported(checkpoint) }),
     offset,
@@ -134,7 +138,7 @@ export function importedMessage(
     ...(message.job && {
       job: {
         ...message.job,
-        origin: { topic, timestamp, offset: message.offset, notInto: message.notInto },
+        origin: { topic, timestamp, offset: message.offset, notInto: message.notInto, hasEnded: message.hasEnded },
         reached: {
           isExclusive: message.exclusive === true || undefined,
           checkpoint: checkpoint === undefined ? undefined : Buffer.from(imported(checkpoint)),

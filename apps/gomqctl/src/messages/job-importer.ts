@@ -5,7 +5,7 @@ import type { Reporter } from '../output/reporter.js'
 import type { ImportedJob } from './exported-message.js'
 import type { TargetLog } from './target-log.js'
 
-const HOW_TO_ASK = 'to add them, name their queue with -t, or use --all-jobs'
+const HOW_TO_ASK = 'to add them, use --all-jobs'
 
 /** Adds exported jobs to their queues. They keep their ids, so a job that the broker still has is not added twice. */
 export class JobImporter {
@@ -13,7 +13,7 @@ export class JobImporter {
   isComplete = true
   readonly #mq: GomqClient
   readonly #reporter: Reporter
-  readonly #isAskedFor: (queue: string) => boolean
+  readonly #addsAll: boolean
   readonly #log: TargetLog
   readonly #leftOut = { finished: 0, unknown: 0 }
   /** The `unique` names so far, each with its queue. A running and a waiting job may have had the same. */
@@ -32,8 +32,9 @@ export class JobImporter {
   #endedCount = 0
   #knownCount = 0
 
-  constructor(mq: GomqClient, reporter: Reporter, log: TargetLog, isAskedFor: (queue: string) => boolean) {
-    this.#isAskedFor = isAskedFor
+  /** @param addsAll  also adds the jobs that may have run in this log since the export */
+  constructor(mq: GomqClient, reporter: Reporter, log: TargetLog, addsAll: boolean) {
+    this.#addsAll = addsAll
     this.#log = log
     this.#mq = mq
     this.#reporter = reporter
@@ -45,7 +46,7 @@ export class JobImporter {
       this.#endedCount++
       return false
     }
-    if (job.origin.notInto?.length === 0 || this.#isAskedFor(job.queue)) return true
+    if (this.#addsAll || job.origin.hasEnded === true) return true
     if (!(await this.#log.mayHaveHad(job))) return true
     const status = await this.#statusOf(this.#queueOf(job.queue).job(job.id))
     const [state, refusal] = status instanceof GomqError ? [undefined, status.code] : [status.state, undefined]

@@ -48,13 +48,14 @@ export class TargetLog {
     const { offset, timestamp } = job.origin
     const namesThisLog = await this.#namesThisLog(job)
     const history = await this.#historyOf(job, offset)
-    // An export of 0.6.0 names no log, and a restore gives a log new ids. Then only the job's message is proof.
+    // An old export may name no log, and a restore gives a log new ids. Then only the job's message is proof.
     return namesThisLog || history?.publishedAt === timestamp ? this.#statusIn(history, job) : 'safe'
   }
 
   async #namesThisLog({ origin }: AskedJob): Promise<boolean | undefined> {
+    if (!origin.notInto?.length) return undefined
     const storeIds = (await (this.#storeIds ??= this.#port.storeIds())) ?? []
-    return origin.notInto?.some((id) => storeIds.includes(id) || this.#view.runs.some((run) => run.id === id))
+    return origin.notInto.some((id) => storeIds.includes(id) || this.#view.runs.some((run) => run.id === id))
   }
 
   async #statusIn(history: MessageHistory | undefined, job: AskedJob, mayCreate = true): Promise<ImportStatus> {

@@ -19,6 +19,7 @@ test.for<[string, string, Scene]>([
   ['of another log', 'safe', { notInto: ['other'] }],
   ['of an unnamed log', 'safe', { notInto: undefined, history: { publishedAt: 8 } }],
   ['of an unnamed log, with its message here', 'finished', { notInto: undefined }],
+  ['of a log with no ids, with its message here', 'finished', { notInto: [] }],
   ['that was restored and done', 'finished', { notInto: ['other'], skipped: RESTORED, offset: 19 }],
   ['that a repair has lost', 'safe', { skipped: RESTORED, offset: 20 }],
   ['beyond the end of the log', 'safe', { offset: 100 }],

@@ -241,15 +241,19 @@ test('a job that has run since its export returns only if the user asks', async 
   const worker = queue.work(() => {})
   await job.result()
   await worker.close()
+  const ended = await exportOf(broker)
   await job.remove()
   const old = { ...JSON.parse(wide), notInto: undefined }
   for (const [input, args, added] of [
     [wide, ['-t', 'shop/+'], 0],
     [JSON.stringify(old), [], 0],
     [JSON.stringify({ ...old, timestamp: old.timestamp - 1 }), [], 1],
-    [wide, ['-t', queue.name], 1],
-    [wide, ['--all-jobs'], 1],
-    [named, [], 1],
+    [wide, ['-t', queue.name], 0],
+    [named, [], 0],
+    // Release 0.13.0 exported a named queue like this.
+    [JSON.stringify({ ...old, notInto: [] }), [], 0],
+    [named, ['--all-jobs'], 1],
+    [ended.replace('"done"', '"queued"'), [], 1],
   ] as const) {
     const { code, stderr } = await gomqctl(broker, ['log', 'import', ...args], { input })
     expect([code, stderr.includes('jobs left out: 1; they')]).toEqual([0, added === 0])

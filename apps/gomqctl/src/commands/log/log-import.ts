@@ -69,7 +69,7 @@ export async function importMessages(
       history: (topic, offset) => ask({ ...globals, namedBy: 'connect' }, 'getMessageHistory', { topic, offset }),
       createQueue: (queue) => mq.queue(queue).set({}),
     })
-    const jobs = new JobImporter(mq, reporter, log, (queue) => allJobs || topics.includes(queue))
+    const jobs = new JobImporter(mq, reporter, log, allJobs)
     const settleOldest = async () => {
       const oldest = underWay.shift()!
       const outcome = await oldest.stored.catch((error: unknown) => {

@@ -146,7 +146,7 @@ Examples:
 
 Topics, keys, headers, timestamps and bytes stay the same. Offsets are new. Messages that have
 expired are left out. Delayed messages wait until their time, or come at once if it has passed.
-A job that has run in this broker is left out, unless -t names its queue, here or in the export.
+A job that has run in this broker since the export is left out, unless you give --all-jobs.
 If it fails, it prints the line to continue from.
 `,
   })
