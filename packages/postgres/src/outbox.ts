@@ -16,6 +16,7 @@ import type {
 import {
   checkIfOptions,
   checkJob,
+  fenceOf,
   groupKey,
   HookedPublish,
   jobRequest,
@@ -41,7 +42,7 @@ import {
   validateGroupName,
   validateTopicName,
 } from '@gomq/protocol'
-import { type Database, runnerInside, runnerOf, unreadableRows } from './database/libraries.js'
+import { type Database, runnerInside, runnerOf, transactorOf, unreadableRows } from './database/libraries.js'
 import { definitionsOf, migrate } from './database/migration.js'
 import { type Run, sql, textOf, textsOf } from './database/statement.js'
 import { CANCELLED, Tables } from './database/tables.js'
@@ -52,7 +53,8 @@ import { CALLS_PER_CLEANING, GROUPS_COUNTED_MAX, STEP_LENGTH_MAX } from './limit
 import { positive } from './positive.js'
 import { cancelRefused } from './relay/cancelled-rows.js'
 import { type Relay, type RelayOptions, startRelay } from './relay/relay.js'
-import { warnOfOtherLog } from './relay/relay-claim.js'
+import { ServedLog } from './relay/served-log.js'
+import { countWithheld } from './relay/withheld-rows.js'
 import { TrackedJob } from './tracked-job.js'
 
 /** Options of {@link createOutbox}. */
@@ -108,6 +110,8 @@ export interface OutboxStatus {
   readonly oldestMs: number
   /** Number of rows that the broker has refused. */
   readonly refused: number
+  /** Number of kept rows that were sent to another broker than the relay's. Only `resend` sends them again. */
+  readonly withheld: number
 }
 
 /** Each job of `addAll` has its own options, and the call has none. */
@@ -320,9 +324,8 @@ export class Outbox {
   }
 
   /**
-   * Starts to move committed rows to the broker. Any number of processes may run a relay; one works at a time. If this
-   * process already relays the same tables to another cluster, the new relay reports that to `onError`, and stops.
-   * While it cannot tell, it reports that, and waits.
+   * Starts to move committed rows to the broker. Any number of processes may run a relay; one works at a time. While a
+   * relay serves one cluster, a relay to another sends nothing, and reports that to `onError`.
    */
   relay(pool: Database, mq: GomqClient, options: RelayOptions = {}): Relay {
     refuseUnknown(options, ['pollMs', 'dedupeMs', 'keepSentMs', 'onRefused', 'onError'])
@@ -364,9 +367,30 @@ export class Outbox {
     return Number(row!.count)
   }
 
+  /**
+   * Sends the kept rows again that went to another broker than that of `mq`, such as one whose data is lost. Their jobs
+   * run again, even if they had finished. A restored broker gets its rows without this call.
+   *
+   * @returns the number of rows, which now wait for a relay
+   * @throws GomqError INVALID_ARGUMENT  a relay serves another cluster than that of `mq`
+   */
+  async resend(pool: Database, mq: GomqClient): Promise<number> {
+    const [tables, transact] = [this.#tables, transactorOf(pool)]
+    if (typeof mq?.transaction !== 'function')
+      throw new GomqError('INVALID_ARGUMENT', 'resend takes the pool, and a client of the broker that lacks the rows')
+    const view = await fenceOf(mq, '').look()
+    return transact(async (run) => {
+      const [found] = await run<Record<'upgraded' | 'notes', string>>(sql`
+        select pg_advisory_xact_lock(${tables.relayLock}::bigint)::text as held, ${tables.isUpgraded} as upgraded,
+          ${tables.notesLog} as notes, pg_notify(${tables.channel}, '')::text as woken`)
+      const store = { run, tables, isUpgraded: found!.upgraded === 'true', notesLog: found!.notes === 'true' }
+      return new ServedLog(tables, mq).resend(store, view)
+    })
+  }
+
   /** The numbers of {@link status} in the text format of Prometheus, to append to your own metrics. */
   async metrics(pool: Database): Promise<string> {
-    const { waiting, oldestMs, refused } = await this.status(pool)
+    const { waiting, oldestMs, refused, withheld } = await this.status(pool)
     const schema = this.#tables.schema.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')
     const gauge = (name: string, help: string, value: number) =>
       `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name}{schema="${schema}"} ${value}\n`
@@ -374,18 +398,22 @@ export class Outbox {
       gauge('gomq_outbox_waiting_rows', 'Rows that a relay has yet to send.', waiting),
       gauge('gomq_outbox_oldest_seconds', 'Age of the oldest waiting row.', oldestMs / 1000),
       gauge('gomq_outbox_refused_rows', 'Rows that are set aside.', refused),
+      gauge('gomq_outbox_withheld_rows', 'Rows that went to another broker, and wait for outbox.resend.', withheld),
     ].join('')
   }
 
   /** Counts the rows, for monitoring. @throws GomqError TIMEOUT  the database gave no answer within 15 seconds */
   async status(pool: Database): Promise<OutboxStatus> {
-    const [row] = await withTimeout(runnerOf(pool))<Record<'waiting' | 'age' | 'refused', string | null>>(sql`select
+    const [tables, run] = [this.#tables, withTimeout(runnerOf(pool))]
+    const [row] = await run<Record<'waiting' | 'age' | 'refused' | 'notes', string | null>>(sql`select
+      ${tables.allows([tables.log, tables.sent], ['select'])} as notes,
       (count(*) - count(error))::text as waiting, count(nullif(error, ${CANCELLED}))::text as refused,
       extract(epoch from clock_timestamp() - min(created_at) filter (where error is null))::text as age
-      from ${this.#tables.outbox}`)
-    const { waiting, age, refused } = row!
+      from ${tables.outbox}`)
+    const { waiting, age, refused, notes } = row!
     if (waiting === undefined) throw unreadableRows()
-    return { waiting: Number(waiting), oldestMs: Math.ceil(Number(age) * 1000), refused: Number(refused) }
+    const withheld = notes === 'true' ? await countWithheld(run, tables) : 0
+    return { waiting: Number(waiting), oldestMs: Math.ceil(Number(age) * 1000), refused: Number(refused), withheld }
   }
 
   /** Notes a call of `once` without a step. @returns whether this delivery has had one before */
@@ -423,7 +451,6 @@ export class Outbox {
           : { value, ...queueJobRequest(target, options) },
       ),
     )
-    if (target !== undefined) warnOfOtherLog(this.#tables.schema, to)
     const checks = jobs.flatMap(
       ({ value, options }, index) => (target && forJob(index, () => checkJob(target, value, options))) ?? [],
     )

@@ -126,7 +126,9 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
         throw new GomqError('TIMEOUT', `${call} saw no end of the job within ${timeoutMs} ms; the job goes on${hint}`)
       }
       const { status, answer, isLost } = await asking
-      hint = isLost ? '; it was sent, but this broker lacks it: the broker was restored, or is of another cluster' : ''
+      hint = isLost
+        ? '; it was sent, but this broker lacks it: the broker was restored, or is of another cluster and needs outbox.resend'
+        : ''
       if (status === undefined) return answer as T
       if (status.state === 'cancelled') throw new GomqError('JOB_CANCELLED', `job ${status.id} was cancelled`)
       // A later job may get the same name.

@@ -242,6 +242,7 @@ export {
 } from './limits.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './log/former-floor.js'
 export { type LogRun, partingOffset } from './log/log-run.js'
+export { offsetCeilingAt } from './log/offset-ceiling.js'
 export { OffsetRanges } from './log/offset-ranges.js'
 export { type OffsetPage, OffsetSet, visitOffsetPage } from './log/offset-set.js'
 export { type Epoch, epoch, NO_OFFSET, type Offset, offset, type ProducerId, producerId } from './numbers.js'

@@ -1,4 +1,4 @@
-import type { Crc32, Offset } from '@gomq/protocol'
+import { type Crc32, type Offset, offsetCeilingAt } from '@gomq/protocol'
 import { withFile } from './file-access.js'
 import type { FileSystem } from './file-system.js'
 import { SEGMENT_SPAN_MAX, SKIPPED_OFFSETS_MIN } from './limits.js'
@@ -22,14 +22,6 @@ export interface SkippedOffsets {
 /** The length of a range is a multiple of this if, and only if, the range is lossless. */
 const LOSSLESS_UNIT = 2 ** 24
 
-/** Start of 2026, ms since 1970. No log is older. */
-const FIRST_LOG_MS = 1_767_225_600_000
-
-/**
- * Largest number of offsets that a log uses in a millisecond: twice the highest rate that was measured over a minute.
- */
-const OFFSETS_PER_MS_MAX = 5_000
-
 /**
  * The offset at which a log continues if its end is or may be lost. It is above all offsets that the log may have used.
  * So an offset that a client remembers still names the same message, or none.
@@ -41,7 +33,7 @@ const OFFSETS_PER_MS_MAX = 5_000
  * that time would leave too few offsets for the log.
  */
 export function offsetAfterLoss(logEndOffset: Offset, nowMs: number): Offset {
-  const byTime = Math.floor(nowMs - FIRST_LOG_MS) * OFFSETS_PER_MS_MAX
+  const byTime = offsetCeilingAt(nowMs)
   const isPlausible = byTime <= Number.MAX_SAFE_INTEGER / 2
   const next = Math.max(isPlausible ? byTime : 0, logEndOffset + SKIPPED_OFFSETS_MIN)
   return (next + Number(isLossless(logEndOffset, next))) as Offset

@@ -1,10 +1,12 @@
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { connect, type Message } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
 import { freePort } from '@gomq/test-support'
 import { missing } from '@gomq/test-support/node'
 import { expect, test } from 'vitest'
+import { gomqctl } from '../../support/clients/gomqctl.js'
 import { readAll } from '../../support/clients/read-all.js'
 import { copyOf, requeue } from '../../support/faults/old-copy.js'
 import { archiveArgs, archivedMoment, restoreTo } from '../../support/faults/restored-broker.js'
@@ -14,17 +16,27 @@ import { startDatabase } from '../../support/processes/database.js'
 import { EtcdProcess } from '../../support/processes/etcd-process.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
+const REPLACED = 'starts on an empty disk, and gets a resend,'
+
 /** Each remembers the present moment, and returns what takes the stopped broker back to it. */
 const LOSSES: Record<string, (broker: BrokerProcess, archive: string) => Promise<() => unknown>> = {
   'is restored from its archive': async (broker, archive) => {
     const moment = await archivedMoment(broker)
     return () => restoreTo(broker, archive, moment)
   },
+  'is restored from a backup': async (broker) => {
+    const backup = join(temporaryDirectory(), 'backup')
+    expect(await gomqctl(broker, ['log', 'backup', broker.dataDirectory, backup])).toMatchObject({ code: 0 })
+    return async () => {
+      rmSync(broker.dataDirectory, { recursive: true })
+      expect(await gomqctl(broker, ['log', 'restore', backup, broker.dataDirectory])).toMatchObject({ code: 0 })
+    }
+  },
   'gets an older copy of its disk': async (broker) => {
     const copy = await copyOf(broker, true)
     return () => requeue(copy, broker)
   },
-  'starts on an empty disk': async (broker) => () => rmSync(broker.dataDirectory, { recursive: true }),
+  [REPLACED]: async (broker) => () => rmSync(broker.dataDirectory, { recursive: true }),
   'only crashes': async () => () => {},
 }
 /** The broker forgets the ids of rows at once, so it would store a row that is sent without need. */
@@ -54,9 +66,17 @@ test.for(Object.keys(LOSSES))('a broker that %s has each row once afterwards', a
   const second = await add()
   await broker.kill()
   await lose()
-  await commit((client) => outbox.publish(client, 'orders', 'meanwhile'))
+  const addMeanwhile = () => commit((client) => outbox.publish(client, 'orders', 'meanwhile'))
+  if (name !== REPLACED) await addMeanwhile()
   await broker.restart()
+  if (name === REPLACED) {
+    await expect.poll(async () => (await outbox.status(pool)).withheld).toBeGreaterThan(0)
+    expect(await readAll(broker.url, 'orders')).toEqual([])
+    await outbox.resend(pool, mq)
+    await addMeanwhile()
+  }
   await drained(outbox)
+  expect(await outbox.status(pool)).toMatchObject({ withheld: 0 })
 
   expect(await readAll(broker.url, 'orders')).toEqual(['archived', 'lost', 'meanwhile'])
   expect(await mq.delayed('reminders').list()).toEqual([])
@@ -90,6 +110,7 @@ test('a reader of output starts again when the relay resends a lost job', async 
 
   const next = reader.next()
   await expect(mq.queue('answers').job(added.id).status()).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+  await outbox.resend(pool, mq)
   const second = outbox.relay(pool, mq, FORGETFUL)
   context.onTestFinished(() => second.close())
   expect([await next, await reader.next(), await reader.next()]).toMatchObject([

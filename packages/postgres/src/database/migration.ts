@@ -1,5 +1,5 @@
 import { type Database, transactorOf } from './libraries.js'
-import { literalOf, nameOf, type Run, type Statement, sql } from './statement.js'
+import { literalOf, type Name, nameOf, type Run, type Statement, sql } from './statement.js'
 import { CANCELLED, type Tables } from './tables.js'
 import { pause } from './waiting.js'
 
@@ -15,7 +15,8 @@ const TRIES_MAX = 10
 
 /** The statements that create the schema and the tables, or upgrade them. They can be run twice. */
 export function definitionsOf(tables: Tables): Statement[] {
-  return [sql`create schema if not exists ${nameOf(tables.schema)}`, ...firstTables(tables), ...upgrade(tables)]
+  const schema = sql`create schema if not exists ${nameOf(tables.schema)}`
+  return [schema, ...firstTables(tables), ...upgrade(tables), ...logTables(tables)]
 }
 
 /** Creates or upgrades the tables. If the user may not upgrade them, or they stay locked, they remain as they are. */
@@ -35,15 +36,17 @@ async function tryMigration(run: Run, tables: Tables): Promise<boolean> {
   const found = await run<Record<'name' | 'may', string | null>>(sql`select relname::text as name,
       (pg_has_role(relowner, 'usage') and has_schema_privilege(n.oid, 'create'))::text as may
     from pg_namespace n left join pg_class on relnamespace = n.oid
-      and relname in ('gomq_outbox', 'gomq_handled', 'gomq_relay')
+      and relname in ('gomq_outbox', 'gomq_handled', 'gomq_relay', 'gomq_log')
     where nspname = ${tables.schema}`)
-  if (found.length === 3) return true
-  const isOld = found.length === 2
-  if (isOld && found.some(({ may }) => may !== 'true')) return true
-  if (isOld && !(await tryLock(run, tables))) return false
+  if (found.length === 4) return true
+  if (found.length >= 2 && found.some(({ may }) => may !== 'true')) return true
+  // Adding only the newest tables takes no lock that writers would wait for.
+  const lacksOnlyLog = found.length === 3 && !found.some(({ name }) => name === 'gomq_log')
+  if (found.length >= 2 && !lacksOnlyLog && !(await tryLock(run, tables))) return false
   // postgres.js would print a notice for each thing that exists.
   await run(sql`set local client_min_messages = warning`)
-  for (const statement of definitionsOf(tables).slice(found.length === 0 ? 0 : 1)) await run(statement)
+  const statements = lacksOnlyLog ? logTables(tables) : definitionsOf(tables).slice(found.length === 0 ? 0 : 1)
+  for (const statement of statements) await run(statement)
   return true
 }
 
@@ -124,18 +127,36 @@ for each row when (${part(3)} is not null and new.committed_at is null) execute 
     sql`create index if not exists gomq_sent_job on ${sent} (job_id) where job_id is not null`,
     sql`create index if not exists gomq_sent_name on ${sent} (name, seq) where name is not null`,
     sql`create table if not exists ${relay} as select md5(random()::text || clock_timestamp()::text) as name`,
-    sql`do ${literalOf(copyOfGrants(tables))}`,
+    sql`do ${literalOf(copyOfGrants(outbox, [sent, relay]))}`,
+  ]
+}
+
+function logTables({ outbox, log, leases }: Tables): Statement[] {
+  return [
+    sql`create table if not exists ${leases} (
+  relay text primary key,
+  address text not null,
+  is_connected boolean not null default true,
+  backend_pid integer not null default pg_backend_pid(),
+  renewed_at timestamptz not null default clock_timestamp()
+)`,
+    sql`create table if not exists ${log} (
+  id boolean primary key default true check (id),
+  runs text[] not null,
+  withheld_runs text[] not null
+)`,
+    sql`do ${literalOf(copyOfGrants(outbox, [log, leases]))}`,
   ]
 }
 
 /** Gives the new tables to the users that may use the outbox, so that an upgrade needs no further grants. */
-function copyOfGrants({ outbox, sent, relay }: Tables): string {
+function copyOfGrants(outbox: Name, added: readonly Name[]): string {
   return `declare granted record;
 begin
   for granted in select grantee, privilege_type from pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
     where oid = ${literalOf(outbox.quoted).quoted}::regclass and privilege_type in ('SELECT', 'INSERT', 'UPDATE', 'DELETE')
   loop
-    execute format('grant %s on %s to %s', granted.privilege_type, ${literalOf(`${sent.quoted}, ${relay.quoted}`).quoted},
+    execute format('grant %s on %s to %s', granted.privilege_type, ${literalOf(added.map(({ quoted }) => quoted).join(', ')).quoted},
       case granted.grantee when 0 then 'public' else granted.grantee::regrole::text end);
   end loop;
 end`

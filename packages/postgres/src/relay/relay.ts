@@ -5,8 +5,6 @@ import { RelayDatabase } from '../database/relay-database.js'
 import type { Tables } from '../database/tables.js'
 import { endsWithin, pause } from '../database/waiting.js'
 import { positive } from '../positive.js'
-import { type DatabaseIdentity, identify } from './database-identity.js'
-import { RelayClaim } from './relay-claim.js'
 import { Rounds } from './rounds.js'
 import type { RefusedMessage } from './set-aside.js'
 
@@ -48,31 +46,25 @@ export function startRelay(tables: Tables, pool: Database, mq: GomqClient, optio
   const keepSentMs = positive('keepSentMs', options.keepSentMs ?? 2 * 86_400_000)
   const onError = harmless(options.onError ?? warnOfErrors(), (error) => warn(`onError has thrown: ${error.message}`))
   const onRefused = harmless(options.onRefused ?? warnOfRefusal, onError)
-  const report = options.onError ? onError : ({ message }: Error) => warn(message)
-  const claim = new RelayClaim(tables.schema, pool, mq, {
-    identify: (other) => identify(other, tables, closing.signal),
-    onWait: report,
-  })
-  const onDatabase = (identity: DatabaseIdentity) => claim.handleDatabase(identity)
-  const rounds = new Rounds(database, tables, mq, { dedupeMs, keepSentMs, onRefused, onDatabase, warn })
-  const stop = (refusal: GomqError) => {
-    claim.release()
-    database.close()
-    report(refusal)
+  const rounds = new Rounds(database, tables, mq, { dedupeMs, keepSentMs, onRefused, warn })
+  /** Keeps the relay's lease during a long wait. */
+  const renewDuring = async (wait: Promise<void>) => {
+    while (!(await endsWithin(wait, RETRY_MS))) await rounds.renew().catch(report)
   }
+  const report = (error: unknown) => void (closing.signal.aborted || onError(error as Error))
   const run = async () => {
     while (!closing.signal.aborted) {
       woken = new AbortController()
       try {
-        // Without a broker, a round would only keep a transaction open.
-        const hasMore = mq.isConnected && ((await rounds.next()) || (await claim.settle()))
-        if (!hasMore) await pause(pollMs, woken.signal)
-      } catch (error) {
+        await rounds.renew()
         if (closing.signal.aborted) return
-        if (claim.refusal !== undefined) return stop(claim.refusal)
-        onError(error as Error)
+        // Without a broker, a round would only keep a transaction open.
+        const hasMore = mq.isConnected && (await rounds.next())
+        if (!hasMore) await renewDuring(pause(pollMs, woken.signal))
+      } catch (error) {
+        report(error)
         await pause(RETRY_MS, closing.signal)
-        await rounds.whenAnswered(closing.signal)
+        await renewDuring(rounds.whenAnswered(closing.signal))
       }
     }
   }
@@ -82,10 +74,12 @@ export function startRelay(tables: Tables, pool: Database, mq: GomqClient, optio
   const running = run()
   return {
     async close() {
-      claim.release()
       closing.abort()
       woken.abort()
-      await endsWithin(running, CLOSE_MS_MAX)
+      const endMs = performance.now() + CLOSE_MS_MAX
+      // A lease that stays ends by itself.
+      if (await endsWithin(running, CLOSE_MS_MAX))
+        await endsWithin(rounds.leave(), Math.max(1, endMs - performance.now()))
       database.close()
       events?.off('error', onError)
     },

@@ -7,7 +7,6 @@ import { type Run, sql } from '../database/statement.js'
 import type { Tables } from '../database/tables.js'
 import { endsWithin, SILENCE_MS_MAX } from '../database/waiting.js'
 import { markCancelled } from './cancelled-rows.js'
-import { type DatabaseIdentity, identityColumns } from './database-identity.js'
 import { type Block, isCancelling } from './flow-rows.js'
 import { withWindows } from './id-windows.js'
 import { markReplaced, withTtlLeft } from './late-rows.js'
@@ -15,7 +14,8 @@ import { nextRound } from './next-round.js'
 import { sendRows } from './sending/send-rows.js'
 import type { Outcomes } from './sending/sender.js'
 import { earlierJobsOf } from './sent-jobs.js'
-import { checkWritable, forgetSent, lacks, newestSent, noteSent, returnLost, stillWaiting } from './sent-rows.js'
+import { checkWritable, forgetSent, noteSent, returnLost, stillWaiting } from './sent-rows.js'
+import { ServedLog } from './served-log.js'
 import {
   checkSomeAllowed,
   deniedChildren,
@@ -26,6 +26,7 @@ import {
   topicsOf,
 } from './set-aside.js'
 import type { Store } from './store.js'
+import { countWithheld } from './withheld-rows.js'
 
 /** How long a transaction of the database waits for the broker, in ms. Then another relay may take over. */
 const BROKER_MS_MAX = 5000
@@ -36,16 +37,11 @@ const COMPARE_MS = 60_000
 /** How often a relay removes old sent rows while there are few, in ms. */
 const FORGET_MS = 5000
 
-const otherSenderText = (schema: string) =>
-  `another relay has sent rows of the outbox that this relay's broker lacks, so jobs are split and will be repeated. If it serves another cluster, give each cluster its own schema in place of '${schema}'`
-
 /** The settings of {@link Rounds}. */
 export interface RoundOptions {
   readonly dedupeMs: number
   readonly keepSentMs: number
   onRefused(refused: RefusedMessage): void
-  /** Gets the identity of the database before each round. @returns whether the round may work */
-  onDatabase(identity: DatabaseIdentity): boolean
   warn(message: string): void
 }
 
@@ -66,14 +62,15 @@ export class Rounds {
   readonly #tables: Tables
   readonly #mq: GomqClient
   readonly #options: RoundOptions
+  readonly #served: ServedLog
+  /** The withheld runs that this relay has reported. */
+  #reported: readonly string[] = []
   /** The rows that the broker has and that are not noted yet. No row is sent while there are any. */
   readonly #unnoted: Outcomes['sent'] = new Map()
   /** The last call of the broker, which may outlast its round. */
   #calling: Promise<unknown> = Promise.resolve()
   /** The broker's log that lacked no sent row. */
-  #compared: { readonly view: BrokerView; readonly untilMs: number; readonly hasSent: boolean } | undefined
-  /** Whether this round has found a row that was sent since the comparison, and that the compared log lacks. */
-  #hasStrayRow = false
+  #compared: { readonly view: BrokerView; readonly untilMs: number } | undefined
   #forgetAtMs = 0
   /** See `Round.nextScale`. */
   #scale = 1
@@ -84,22 +81,17 @@ export class Rounds {
     this.#tables = tables
     this.#mq = mq
     this.#options = options
+    this.#served = new ServedLog(tables, mq)
   }
 
   /** Does one round. @returns whether the next one has work */
   async next(): Promise<boolean> {
     let isLeading = false
-    const ended = await this.#database
-      .transact(async (run): Promise<Ended> => {
-        const store = await this.#lock(run)
-        isLeading = store !== undefined
-        return store === undefined ? { hasMore: false } : this.#work(store)
-      })
-      .catch((error: Error) => {
-        // The database may be a promoted standby now, which lacks the last commits.
-        this.#compared = undefined
-        throw this.#unnoted.size === 0 || error instanceof GomqError ? error : cannotNote(error)
-      })
+    const ended = await this.#transact(async (run): Promise<Ended> => {
+      const store = await this.#lock(run)
+      isLeading = store !== undefined
+      return store === undefined ? { hasMore: false } : this.#work(store)
+    })
     if (isLeading) this.#unnoted.clear()
     for (const refused of ended.refused ?? []) this.#options.onRefused(refused)
     if (ended.obstacle !== undefined) throw ended.obstacle
@@ -111,25 +103,41 @@ export class Rounds {
     await endsWithin(this.#calling, 2 ** 31 - 1, signal)
   }
 
+  /** Renews the relay's lease if that is due. Call it between rounds, at least once a second. */
+  async renew(): Promise<void> {
+    if (this.#served.mustRenew) await this.#transact((run) => this.#served.renew(run))
+  }
+
+  /** Ends the relay's lease, after its last round. */
+  async leave(): Promise<void> {
+    if (this.#served.hasLease) await this.#transact((run) => this.#served.leave(run))
+  }
+
+  #transact<T>(work: (run: Run) => Promise<T>): Promise<T> {
+    return this.#database.transact(work).catch((error: Error) => {
+      // The database may be a promoted standby now, which lacks the last commits.
+      this.#compared = undefined
+      this.#served.handleFailure()
+      throw this.#unnoted.size === 0 ? error : cannotNote(error)
+    })
+  }
+
   /** @returns undefined if another relay works */
   async #lock(run: Run): Promise<Store | undefined> {
     const tables = this.#tables
-    const compared = this.#compared
     // The timeouts free the lock of a relay that is frozen or cut off.
-    const [lock] = await run<Record<'held' | 'upgraded' | 'newest' | keyof DatabaseIdentity, string>>(sql`
+    const [lock] = await run<Record<'held' | 'upgraded' | 'notes', string>>(sql`
       select pg_try_advisory_xact_lock(${tables.relayLock}::bigint)::text as held, ${tables.isUpgraded} as upgraded,
-        ${identityColumns(tables)}, ${compared?.hasSent ? newestSent(tables) : sql`''`} as newest,
+        ${tables.notesLog} as notes,
         set_config('idle_in_transaction_session_timeout', ${SILENCE_MS_MAX}, true) as idle,
         set_config('statement_timeout', ${SILENCE_MS_MAX}, true) as statement`)
     if (typeof lock?.held !== 'string') throw unreadableRows()
-    if (!this.#options.onDatabase(lock)) return undefined
-    this.#hasStrayRow = compared !== undefined && lacks(compared.view, lock.newest)
-    const isUpgraded = lock.upgraded === 'true'
-    if (!isUpgraded)
+    const [isUpgraded, notesLog] = [lock.upgraded === 'true', lock.notes === 'true']
+    if (!isUpgraded || !notesLog)
       this.#warnOnce(
-        'the tables of the outbox are those of release 0.4.0, so a restored broker cannot get its rows again; run outbox.migrate or outbox.sql as their owner',
+        `the tables of the outbox are those of ${isUpgraded ? 'an earlier release, so they cannot keep out a relay to another cluster' : 'release 0.4.0, so a restored broker cannot get its rows again'}; run outbox.migrate or outbox.sql as their owner`,
       )
-    return lock.held === 'true' ? { run, tables, isUpgraded } : undefined
+    return lock.held === 'true' ? { run, tables, isUpgraded, notesLog } : undefined
   }
 
   async #work(store: Store): Promise<Ended> {
@@ -138,23 +146,19 @@ export class Rounds {
       await noteSent(store, await stillWaiting(store, this.#unnoted))
       return { hasMore: true }
     }
+    if (!this.#served.isAdmitted(store)) return this.#join(store)
     const round = await nextRound(store, this.#scale)
     this.#scale = round.nextScale
     const denied = await deniedTopics(store)
     const isIdle = round.blocks.length === 0 && !round.hasMore
-    const mustWarn = this.#hasStrayRow && !this.#warned.has(otherSenderText(store.tables.schema))
-    if (isIdle && denied.length === 0 && this.#isCompared() && !mustWarn) return { hasMore: await this.#forget(store) }
+    if (isIdle && denied.length === 0 && this.#isCompared()) return { hasMore: await this.#forget(store) }
 
     const fence = fenceOf(this.#mq, await fenceName(store))
     const topics = [...new Set([...topicsOf(round.blocks), ...denied])]
     const view = await this.#call(fence.take(topics))
-    // The answer proves that the compared log is still the broker's. The rows wait for the next comparison, because two
-    // relays that resent at once would pass all kept rows back and forth without a pause.
-    if (mustWarn && this.#isCompared()) this.#warnOnce(otherSenderText(store.tables.schema))
     // Also proves that this relay held the lock when it fenced the others.
-    await checkWritable(store).catch((error: Error) =>
-      Promise.reject(error instanceof GomqError ? error : cannotNote(error)),
-    )
+    await checkWritable(store).catch((error: Error) => Promise.reject(cannotNote(error)))
+    if (!(await this.#served.confirm(store, view))) return { hasMore: true }
     if (await this.#compare(store, view)) return { hasMore: true }
     const allowed = denied.length === 0 ? [] : topics.filter((topic) => !view.denied.has(topic))
     if (await returnAllowed(store, allowed)) return { hasMore: true }
@@ -178,6 +182,25 @@ export class Rounds {
     return { hasMore: round.hasMore || isPartial || hasOld || hasCancelled, refused, obstacle: stop }
   }
 
+  /** Asks the tables to serve this relay's log. The lease must be committed before any row is sent. */
+  async #join(store: Store): Promise<Ended> {
+    const view = await this.#call(fenceOf(this.#mq, '').look())
+    await checkWritable(store).catch((error: Error) => Promise.reject(cannotNote(error)))
+    this.#compared = undefined
+    const obstacle = await this.#served.join(store, view)
+    if (obstacle !== undefined) return { hasMore: false, obstacle }
+    const runs = this.#served.withheldRuns
+    const count = runs.every((id) => this.#reported.includes(id))
+      ? 0
+      : await countWithheld(store.run, store.tables, runs)
+    this.#reported = runs
+    if (count > 0)
+      this.#options.warn(
+        `${count} rows of the outbox were sent to another broker, and this one does not get them. If it replaces a broker whose data is lost, call outbox.resend(pool, mq); finished jobs then run again`,
+      )
+    return { hasMore: true }
+  }
+
   /** Applies to the rows what has happened since their commits. */
   async #prepare(store: Store, read: readonly Block[]): Promise<Block[]> {
     const marked = await markReplaced(store, await markCancelled(store, read))
@@ -193,12 +216,10 @@ export class Rounds {
   /** Puts sent rows that the broker's log lacks back into the outbox. @returns whether there were any */
   async #compare(store: Store, view: BrokerView): Promise<boolean> {
     if (this.#isCompared()) return false
-    const count = await returnLost(store, view)
+    const count = await returnLost(store, view, this.#served.withheldRuns)
     if (count > 0)
-      this.#options.warn(
-        `the broker was restored or replaced, and lacks ${count} rows of the outbox; they are sent again. If it was not, a relay to another cluster uses the schema '${store.tables.schema}'; give each cluster its own schema`,
-      )
-    else this.#compared = { view, untilMs: performance.now() + COMPARE_MS, hasSent: store.isUpgraded }
+      this.#options.warn(`the broker was restored, and lacks ${count} rows of the outbox; they are sent again`)
+    else this.#compared = { view, untilMs: performance.now() + COMPARE_MS }
     return count > 0
   }
 
@@ -232,6 +253,7 @@ async function fenceName({ run, tables, isUpgraded }: Store): Promise<string> {
 }
 
 function cannotNote(cause: Error): GomqError {
+  if (cause instanceof GomqError) return cause
   const why = (cause.cause as Error | undefined)?.message ?? cause.message
   return new GomqError(
     'STORAGE_FAILED',

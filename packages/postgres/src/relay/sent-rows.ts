@@ -1,6 +1,6 @@
 import type { BrokerView, LogPosition } from '@gomq/client/internal'
-import { distinct, msOf, type Statement, sql } from '../database/statement.js'
-import { CANCELLED, type Tables } from '../database/tables.js'
+import { distinct, msOf, sql } from '../database/statement.js'
+import { CANCELLED } from '../database/tables.js'
 import { SILENCE_MS_MAX } from '../database/waiting.js'
 import { type JobCancellation, packEntry, type Row } from '../entry.js'
 import { cancelSetAside } from './cancelled-rows.js'
@@ -70,30 +70,32 @@ export async function stillWaiting({ run, tables }: Store, outcomes: ReadonlyMap
   return new Map([...outcomes].filter(([{ seq, createdMs }]) => times.get(seq) === createdMs))
 }
 
-/** An expression for the position of the row that was sent last, as `offset run`. Empty for a duplicate, or no row. */
-export function newestSent({ sent }: Tables): Statement {
-  return sql`coalesce((select case when duplicate_of is null then log_offset::text || ' ' || log_run end
-    from ${sent} order by sent_at desc limit 1), '')`
+/** The runs to which the kept rows were sent. */
+export async function sentRuns({ run, tables, isUpgraded }: Store): Promise<string[]> {
+  return isUpgraded ? distinct(run, tables.sent, sql`log_run`, 2 ** 31 - 1) : []
 }
 
-/** Whether the broker's log lacks the position that {@link newestSent} has given. */
-export function lacks(view: BrokerView, position: string): boolean {
-  const [offset, run] = position.split(' ')
-  return run !== undefined && view.lostOf(run).some(([from, to]) => from <= Number(offset) && Number(offset) < to)
+/** Puts some of the rows that the broker's log has lost back into the outbox. @returns their number */
+export async function returnLost(store: Store, view: BrokerView, withheldRuns: readonly string[]): Promise<number> {
+  const runs = (await sentRuns(store)).filter((id) => !withheldRuns.includes(id))
+  return returnRows(
+    store,
+    runs.flatMap((id) => view.lostOf(id).map(([first, after]) => ({ id, first, after }))),
+  )
 }
 
 /**
- * Puts some of the rows that the broker's log lacks back into the outbox, at their old places. The duplicate of a job
- * of the outbox stays, because that job may have ended by the time at which the duplicate would arrive.
+ * Puts some of the rows in these half-open ranges of runs back into the outbox, at their old places. The duplicate of a
+ * job of the outbox stays, because that job may have ended by the time at which the duplicate would arrive.
  *
  * @returns their number
  */
-export async function returnLost({ run, tables, isUpgraded }: Store, view: BrokerView): Promise<number> {
-  if (!isUpgraded) return 0
-  const { outbox, sent } = tables
-  const runs = await distinct(run, sent, sql`log_run`, 2 ** 31 - 1)
-  const lost = runs.flatMap((id) => view.lostOf(id).map(([first, after]) => ({ id, first, after })))
+export async function returnRows(
+  { run, tables }: Store,
+  lost: readonly { readonly id: string; readonly first: number; readonly after: number }[],
+): Promise<number> {
   if (lost.length === 0) return 0
+  const { outbox, sent } = tables
   const [moved] = await run<{ count: string }>(sql`with lost as (
       select seq from json_to_recordset(${JSON.stringify(lost)}::json) ranges (id text, first bigint, after bigint),
         lateral (select seq from ${sent} own where log_run = id and log_offset >= first and log_offset < after

@@ -7,4 +7,6 @@ export interface Store {
   readonly tables: Tables
   /** False for the tables of release 0.4.0. */
   readonly isUpgraded: boolean
+  /** Whether the tables can note the log that they serve. Those of releases up to 0.13.0 cannot. */
+  readonly notesLog?: boolean
 }

@@ -92,7 +92,7 @@ test('a row that the broker refuses is set aside, and blocks no other', async ()
   relay({ onRefused: (each) => refused.push(each) })
   expect(await values()).toEqual([1, 2])
   await expect.poll(() => refused.map(({ error }) => error.code)).toEqual(['MESSAGE_TOO_LARGE', 'NO_SUCH_JOB'])
-  expect(await outbox.status(pool)).toEqual({ waiting: 0, oldestMs: 0, refused: 2 })
+  expect(await outbox.status(pool)).toEqual({ waiting: 0, oldestMs: 0, refused: 2, withheld: 0 })
 })
 
 test('a rollback publishes nothing, also to a savepoint', async () => {

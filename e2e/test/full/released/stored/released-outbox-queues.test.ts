@@ -114,6 +114,7 @@ test.for(releasesWith('queues-outbox'))(
     const relay = outbox.relay(pool, mq)
     await drained(outbox)
     await relay.close()
+    expect(await outbox.status(pool), 'the sent rows are those of this log').toMatchObject({ withheld: 0 })
     expect(await states()).toEqual(['queued', 'queued', 'queued', 'delayed', 'blocked', 'cancelled'])
 
     await broker.restart({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS })

@@ -32,7 +32,7 @@ export function logViewOf(client: { readonly isConnected: boolean }): LogView {
 const foreignRuns = new WeakMap<readonly LogRun[], Set<string>>()
 
 /** Whether two clients are known to use one log. Whatever is at a shared address now, both will reach it. */
-export function isSameLog(a: LogView, b: LogView): boolean {
+function isSameLog(a: LogView, b: LogView): boolean {
   return (
     a.runs.some(({ id }) => b.runs.some((run) => run.id === id)) ||
     a.addresses.some((address) => b.addresses.includes(address))

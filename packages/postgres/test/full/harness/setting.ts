@@ -22,10 +22,10 @@ export interface Setting {
   /** Runs a relay until no row waits. */
   relayAll(options?: RelayOptions): Promise<void>
   drained(): Promise<void>
-  /** Runs a relay for an empty broker until that has all rows again, and returns its client. */
+  /** Sends all rows again to an empty broker, and returns its client. */
   replaceBroker(before?: (mq: GomqClient) => Promise<unknown>): Promise<GomqClient>
   /** The quoted name of one of the outbox's tables. */
-  table(name: 'outbox' | 'sent' | 'handled'): string
+  table(name: 'outbox' | 'sent' | 'handled' | 'log' | 'leases'): string
   /** Makes all rows older. */
   pass(seconds: number): Promise<void>
   /** Waits for the outbox to be empty, and returns all that the broker has under `t/`. */
@@ -108,6 +108,7 @@ export function usePostgres(): (options?: OutboxOptions, flags?: Record<string, 
       async replaceBroker(before) {
         const { mq: other } = await startBroker()
         await before?.(other)
+        await outbox.resend(pool, other)
         // It is sent after all lost rows.
         await commit((client) => outbox.publish(client, 'last', ''))
         await relayAll({}, other)

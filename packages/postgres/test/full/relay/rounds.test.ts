@@ -74,15 +74,14 @@ test('sent rows are kept for keepSentMs', async () => {
 })
 
 /** A relay whose rounds the test starts. */
-function roundsOf({ pool, schema, mq }: Setting, warnings: string[] = []): Rounds {
+function roundsOf({ pool, schema, mq }: Setting): Rounds {
   const database = new RelayDatabase(pool, { channel: 'none', wake() {} })
   onTestFinished(() => database.close())
   return new Rounds(database, new Tables(schema), mq, {
     dedupeMs: 1000,
     keepSentMs: 1e9,
     onRefused() {},
-    onDatabase: () => true,
-    warn: (text) => void warnings.push(text),
+    warn() {},
   })
 }
 
@@ -94,6 +93,7 @@ test('a row that has got the seq of a sent one, as on a promoted standby, is not
     `${FAIL}; create trigger fault before delete on ${table('outbox')} for each row execute function fail()`,
   )
   await commit((client) => outbox.publish(client, 't/a', 'first'))
+  await rounds.next()
   await expect(rounds.next()).rejects.toThrow('cannot note what it sends')
   await pool.query(`drop trigger fault on ${table('outbox')}; truncate ${table('outbox')} restart identity`)
   await commit((client) => outbox.publish(client, 't/a', 'second'))
@@ -111,22 +111,7 @@ test('after a failure of the database a relay compares the sent rows with the lo
   await expect(rounds.next()).rejects.toThrow('entry')
   // A promoted standby may not know that the row was sent again after a restore.
   await pool.query(`alter table ${table('outbox')} rename away to entry; update ${table('sent')} set log_run = 'lost'`)
-  await rounds.next()
+  // The first round takes the lease again.
+  for (const _ of ['join', 'compare']) await rounds.next()
   expect(await outbox.status(pool)).toMatchObject({ waiting: 1 })
-})
-
-test('an idle relay warns once when another one has sent a row to another log, and resends nothing yet', async () => {
-  const [video, mail] = [await setUp(), await setUp()]
-  const warnings: string[] = []
-  const [own, ally, other] = [roundsOf(video, warnings), roundsOf(video), roundsOf({ ...video, mq: mail.mq })]
-  for (const rounds of [own, ally, other]) await rounds.next()
-  const sendBy = async (rounds: Rounds) => {
-    await video.commit((client) => video.outbox.publish(client, 't/a', 1))
-    for (const each of [rounds, own, own]) await each.next()
-  }
-  await sendBy(ally)
-  expect(warnings).toEqual([])
-  await sendBy(other)
-  expect(warnings).toEqual([expect.stringMatching(/another relay has sent rows.*its own schema/)])
-  expect(await video.values()).toEqual([1])
 })

@@ -61,6 +61,7 @@ test('the metrics count waiting and refused rows', async () => {
     'gomq_outbox_waiting_rows 2',
     expect.stringMatching(/^gomq_outbox_oldest_seconds 7\d{3}(\.|$)/),
     'gomq_outbox_refused_rows 1',
+    'gomq_outbox_withheld_rows 0',
   ])
   expect(refused).toMatchObject([{ seq: '1' }])
 })
