@@ -206,7 +206,7 @@ export class EngineOutbox implements Outbox {
   messagesMissed(group: string, missed: Parameters<NonNullable<Outbox['messagesMissed']>>[1]): void {
     this.#parts.brokerLog.warn(
       { group: printable(group), ...missed },
-      "a retention policy has removed messages that a group had not delivered; add consumers, or use 'gomqctl policy set <filter> --keep-acked 7d', which removes only finished messages",
+      "a retention policy has removed messages that a group had not delivered; add consumers, or use 'gomqctl policy set <filter> --replace --keep-acked 7d', which removes only finished messages",
     )
   }
 

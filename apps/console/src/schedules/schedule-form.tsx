@@ -116,9 +116,9 @@ export function ScheduleForm(props: {
       {old === undefined ? (
         <Change
           {...change}
-          confirmation={`${isForQueue ? 'Enqueue a job in' : 'Publish to'} ${target} ${whenText}? This replaces any schedule named ${name}.`}
+          confirmation={`${isForQueue ? 'Enqueue a job in' : 'Publish to'} ${target} ${whenText}?`}
           operation="setSchedule"
-          input={{ name, ...to, ...times, ...content }}
+          input={{ name, ...to, ...times, ...content, ifExists: 'refuse' }}
           done={done}
         />
       ) : (

@@ -32,7 +32,7 @@ const NO_LIMITS: Limits<Typed> = {
 /** The form for a new retention policy, or for `edited`. */
 export function PolicyForm(props: {
   readonly edited?: PolicyInfo
-  /** The stored policies, of which a new one may replace one. */
+  /** The stored policies. */
   readonly policies: readonly PolicyInfo[]
   readonly onClose: () => void
   readonly onDone: () => void
@@ -45,12 +45,15 @@ export function PolicyForm(props: {
   const { isCompacted, isCompactedByTopic = false, isAckedRemoved } = limits
   const amounts = Object.fromEntries(LIMITS.map(([name]) => [name, limits[name] ?? undefined]))
   const keptBy = (policy: PolicyInfo | undefined) => policy && keptText(policy, AMOUNT_WORDS)
-  const replaced = old === undefined ? '' : ` This replaces the policy that keeps ${keptBy(old)}.`
+  const replaced =
+    edited === undefined || old === undefined ? '' : ` This replaces the policy that keeps ${keptBy(old)}.`
   const kept = keptText(limits as Limits<number | null>, AMOUNT_WORDS)
   const check = async () => {
     const { items } = await ask(call('listPolicies', { after: cursorBefore(filter) || undefined, limit: 1 }))
     const now = keptBy(items.find((policy) => policy.filter === filter))
     // After a lost answer, the policy that is stored is the user's own.
+    if (edited === undefined && now !== undefined && now !== kept)
+      throw new RequestError('These topics have a policy already. Edit it.', 0, 'filter')
     if (now !== keptBy(old) && now !== kept)
       throw new RequestError('The policy was changed meanwhile. Preview it again.')
   }

@@ -141,6 +141,12 @@ describe('with the demo', () => {
     await page.getByLabel('Max messages').fill('10,000')
     await press(page, 'Preview')
     await see(page, 'logs/# will keep 7d, 10,000 messages. This replaces the policy that keeps 7d.')
+
+    await page.reload()
+    await press(page, 'Add a policy')
+    await page.getByLabel('Topics', { exact: true }).fill('logs/#')
+    await press(page, 'Preview')
+    await see(page, 'These topics have a policy already.')
   })
 })
 

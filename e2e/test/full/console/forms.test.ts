@@ -127,6 +127,12 @@ test('a refusal of the broker stands at its field, in the words of the form', as
   await fill(page, 'When', '0 2 *')
   await change(page, 'Save', 'Enqueue a job in limits')
   await seeAtField(page, 'When', 'it needs five')
+
+  await mq.queue('limits').schedule('nightly', { cron: '@yearly' }, 'kept')
+  await fill(page, 'When', '0 2 * * *')
+  await change(page, 'Save', 'Enqueue a job in limits')
+  await see(page, /schedule has this name already/)
+  expect(await mq.queue('limits').schedules.list()).toMatchObject([{ settings: { cron: '@yearly' } }])
 })
 
 test('a tenant without work gets a quota, which is shown in words and with its use', async () => {

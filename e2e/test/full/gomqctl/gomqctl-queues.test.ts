@@ -148,6 +148,32 @@ test('a schedule takes its start, end and number of runs from flags', async () =
   expect((await run(`${set} --end-at soon`)).err).toMatch('--end-at is "soon"')
 })
 
+test('schedules set keeps what it leaves out', async () => {
+  await using mq = await connect(broker.url)
+  const queue = mq.queue('swept')
+  const value = { before: new Date(5), mask: Uint8Array.of(0xff) }
+  const options = { kind: 'trials', priority: 3, key: 'ann', headers: { trace: 't' } }
+  await queue.schedule('nightly', { cron: '0 2 * * *', timeZone: 'Asia/Tokyo', maxRuns: 9 }, value, options)
+  const set = async (options: string) => {
+    const { code, out, err } = await run(`schedules set nightly --queue swept ${options} --json`)
+    expect(code, err).toBe(0)
+    await queue.schedules.run('nightly')
+    const [newest] = (await queue.page({ order: 'newest', limit: 1 })).jobs
+    return { ...JSON.parse(out), job: await queue.job(newest!.id).get() }
+  }
+  const job = { ...options, value: { before: new Date(5), mask: expect.objectContaining({ 0: 0xff }) } }
+  expect(await set('--cron @daily')).toMatchObject({ cron: '@daily', timeZone: 'Asia/Tokyo', maxRuns: 9, job })
+  expect(await set('--kind users -H a=b')).toMatchObject({ job: { ...job, kind: 'users', headers: { a: 'b' } } })
+  expect(await set('text')).toMatchObject({ cron: '@daily', job: { kind: 'users', key: 'ann', value: 'text' } })
+  expect(await set('-k bo --every 1h --pin')).toMatchObject({ cron: null, job: { key: 'bo', value: 'text' } })
+  await set('--max-runs 8')
+  const unpinned = JSON.parse((await run('schedules unpin nightly --queue swept --json')).out)
+  expect(unpinned).toMatchObject({ cron: '@daily', maxRuns: 8 })
+  const replaced = await set('--cron @daily --replace')
+  expect([replaced.timeZone, replaced.maxRuns, replaced.job.value]).toEqual(['UTC', undefined, ''])
+  expect((await run('schedules set timeless --queue swept')).err).toMatch(/cron.*--every/)
+})
+
 test('an operator turns events on, and an export has them only on request', async () => {
   const { out: id } = await run('jobs add --queue told x')
   expect((await run('queues set told --events yes')).code).toBe(64)

@@ -36,7 +36,10 @@ test('an operator can add users, give them permissions, and remove them', async 
   expect(await ctl('-t devices/d7/on pub yes', asDevice)).toMatchObject({ code: 0, stderr: '1 message sent\n' })
 
   for (const device of ['d7', 'd8']) await ctl(`-q 1 -t devices/${device}/on pub --retain 1 lit`, asAnn)
-  await ctl('roles set device --publish devices/%u/# --subscribe devices/#', asAnn)
+  const role = async (options: string) => JSON.parse((await ctl(`roles set device ${options} --json`, asAnn)).stdout)
+  expect(await role('--administer x')).toMatchObject({ publish: ['devices/%u/#'], administer: ['x'] })
+  expect(await role('--no-publish')).toMatchObject({ publish: [], administer: ['x'] })
+  expect(await role('--replace --publish devices/%u/# --subscribe devices/#')).toMatchObject({ administer: [] })
   expect(await ctl('topics clear-retained devices/#', asDevice)).toMatchObject({
     code: 77,
     stderr: `gomqctl: 1 of 2 retained values are cleared\n${refused}`,

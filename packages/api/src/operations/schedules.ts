@@ -192,6 +192,8 @@ export interface ScheduleChange
   readonly body?: unknown
   /** Pins the whole schedule: a program that declares it changes nothing until it is unpinned. */
   readonly pin?: boolean | undefined
+  /** If the schedule exists: `replace` it, which is the default, `merge` the given fields into it, or `refuse`. */
+  readonly ifExists?: 'replace' | 'merge' | 'refuse' | undefined
 }
 
 type Checked<Input extends Pick<ScheduleChange, 'everyMs'>> = Omit<Converted<Input, 'everyMs'>, 'startAt' | 'endAt'> &
@@ -239,6 +241,11 @@ export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Checked<Sch
     ...CONTENT_FIELDS,
     body: { schema: CONTENT_FIELDS.body.schema, parse: CONTENT_FIELDS.body.parse },
     pin: oneOf([true, false], 'Pins the whole schedule. Without it, the parts that are pinned stay as they are.'),
+    ifExists: oneOf(
+      ['replace', 'merge', 'refuse'],
+      'What happens to a schedule of this name. `merge` keeps what the request leaves out, except `version`; a new schedule without `body` then gets empty text.',
+      'replace',
+    ),
   },
   example: '{"name": ..., "cron": "0 2 * * *", "topic": ..., "body": ...}',
   answer: { description: 'The schedule as it is now.', shape: SCHEDULE },
@@ -249,7 +256,16 @@ export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Checked<Sch
 export interface ScheduleEdit
   extends Omit<
     ScheduleChange,
-    'version' | 'pin' | 'queue' | 'settings' | 'key' | 'headers' | 'body' | keyof JobTraits | keyof MessageTarget
+    | 'version'
+    | 'pin'
+    | 'ifExists'
+    | 'queue'
+    | 'settings'
+    | 'key'
+    | 'headers'
+    | 'body'
+    | keyof JobTraits
+    | keyof MessageTarget
   > {
   /** The new value of the message. */
   readonly body?: unknown

@@ -6,7 +6,9 @@ import {
   BatchBuilder,
   CONTENT_TYPE_HEADER,
   decodeRecord,
+  GomqError,
   groupOfQueue,
+  laneOf,
   MSGPACK_CONTENT_TYPE,
   NO_PRODUCER,
   queueOf,
@@ -23,6 +25,11 @@ import { checkPublisher, parsePublish } from './messages/publish-request.js'
 import type { Requester } from './requester.js'
 
 type Edit = CheckedInputOf<'editSchedule'>
+type Content = Pick<Schedule, 'settings' | 'message'>
+type MessageEdit = Pick<
+  CheckedInputOf<'setSchedule'>,
+  'topic' | 'body' | 'encoding' | 'key' | 'headers' | 'qos' | 'ttlMs'
+>
 
 /** The parts of a schedule that an edit gives. */
 export function editedParts(edit: Edit): SchedulePart[] {
@@ -31,7 +38,7 @@ export function editedParts(edit: Edit): SchedulePart[] {
 }
 
 /** The settings of a schedule after an edit. A new `cron` replaces `everyMs`, and the other way round. */
-export function editedSettings({ settings, message }: Schedule, edit: Edit): ScheduleSettings {
+export function editedSettings({ settings, message }: Content, edit: Edit): ScheduleSettings {
   const { name: _name, body: _body, encoding: _encoding, unpin: _unpin, ...changes } = edit
   const queue = queueOf(topicOf(message))
   return {
@@ -44,25 +51,38 @@ export function editedSettings({ settings, message }: Schedule, edit: Edit): Sch
 }
 
 /**
- * The message of a schedule after an edit: the same bytes, or the same message with another value.
+ * The message of a schedule after an edit. It keeps what the edit leaves out, byte for byte.
  * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, NOT_AUTHORIZED
  */
 export function editedMessage(
-  { message }: Schedule,
-  { body, encoding }: Edit,
+  { message }: Content,
+  edit: MessageEdit,
   { broker, requester, messageBytesMax }: { broker: Broker; requester: Requester; messageBytesMax: number },
 ): Uint8Array {
-  if (body === undefined) return message.slice()
-  const publish = parsePublish({ topic: topicOf(message), body, ...(encoding && { encoding }) }, messageBytesMax)
-  const { value, headers: added } = publish.messages[0]!
+  const { topic = topicOf(message), body, encoding, key, headers: given, qos, ttlMs } = edit
+  if (topic === topicOf(message) && [body, key, given, qos, ttlMs].every((part) => part === undefined))
+    return message.slice()
+  // Otherwise a user could send a payload that they may not read to a topic of their own.
+  if (laneOf(topic) !== laneOf(topicOf(message)) && !requester.mayRead(topicOf(message)))
+    throw new GomqError(
+      'NOT_AUTHORIZED',
+      'you may not read the message of this schedule, so you cannot move it to another topic; replace the schedule',
+    )
+  const content = body === undefined ? { body: '' } : { body, ...(encoding && { encoding }) }
+  const publish = parsePublish({ topic, ...content }, messageBytesMax)
   const old = decodeRecord(message, recordsStartOf(message), message.byteLength)
-  const kept = Object.entries(old.headers ?? {}).filter(
-    ([name, text]) => name !== CONTENT_TYPE_HEADER || text !== MSGPACK_CONTENT_TYPE,
+  const kept = Object.entries(old.headers ?? {}).filter(([name, text]) =>
+    name === CONTENT_TYPE_HEADER && text === MSGPACK_CONTENT_TYPE ? body === undefined : given === undefined,
   )
-  const headers = kept.length === 0 ? added : { ...Object.fromEntries(kept), ...added }
-  // The new value is sent with the old reply topic, so this user needs the permission to that, too.
-  checkPublisher(requester, { ...publish, messages: [{ key: null, value, headers }] }, broker.users)
-  const builder = new BatchBuilder(publish.topic, attributesOf(message) & Attribute.QOS_MASK, ttlMsOf(message))
-  builder.append({ timestampDeltaMs: 0, key: old.key, value, headers })
+  const all = { ...given, ...Object.fromEntries(kept), ...publish.messages[0]!.headers }
+  const record = {
+    key: key ?? old.key,
+    ...(body === undefined ? { value: old.value, isText: old.isText } : { value: publish.messages[0]!.value }),
+    headers: Object.keys(all).length === 0 ? null : all,
+  }
+  // The new message may have the old reply topic, so this user needs the permission to that, too.
+  checkPublisher(requester, { ...publish, messages: [record] }, broker.users)
+  const builder = new BatchBuilder(topic, qos ?? attributesOf(message) & Attribute.QOS_MASK, ttlMs ?? ttlMsOf(message))
+  builder.append({ timestampDeltaMs: 0, ...record })
   return builder.finish({ baseTimestampMs: broker.nowMs(), ...NO_PRODUCER }, crc32)
 }

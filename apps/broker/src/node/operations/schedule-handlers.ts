@@ -9,6 +9,7 @@ import {
   ignoredChange,
   JOB_TRAIT_NAMES,
   jobTopicOf,
+  jobTraitsOf,
   laneOf,
   NO_PRODUCER,
   queueOf,
@@ -61,7 +62,7 @@ export function scheduleHandlers(
         })
       }),
 
-    setSchedule: async ({ pin: isPinning, settings: given, ...input }, caller) => {
+    setSchedule: async ({ pin: isPinning, settings: given, ifExists, ...input }, caller) => {
       const { requester, memory, warn } = caller
       if (given && input.queue === undefined) refuse('only a queue takes settings; give queue in place of topic')
       const queueSettings = given && withZeroForNone(given)
@@ -69,7 +70,7 @@ export function scheduleHandlers(
       const { name, cron, timeZone, everyMs, missed, skipWhileOpen, version, startAt, endAt, maxRuns, ...content } =
         withQueueResolved(input)
       const settings = { cron, timeZone, everyMs, missed, skipWhileOpen, version, startAt, endAt, maxRuns }
-      const publish = parsePublish({ body: null, ...content }, messageBytesMax)
+      const publish = parsePublish({ body: ifExists === 'merge' ? '' : null, ...content }, messageBytesMax)
       checkPublisher(requester, publish, broker.users)
       const group = laneOf(publish.topic)
       if (queueSettings) completeGroupSettings(group, queueSettings)
@@ -83,14 +84,26 @@ export function scheduleHandlers(
         const ignored = ignoredChange(version ?? 0, json.version)
         return { answer: ignored === undefined ? json : { ...json, isIgnored: true as const, warning: ignored } }
       }
+      const guard = scheduleGuard(requester, name)
+      const wanted = () => {
+        const known = broker.listing.schedule(name)
+        if (known === undefined || ifExists === undefined || ifExists === 'replace') return { settings, message }
+        guard(topicOf(known.message), known.user)
+        if (ifExists === 'refuse') refuse('a schedule has this name already; edit it, or choose another name')
+        // A change without a pin counts as a declaration, so it must not take over the pinned values.
+        const old = (pin === undefined && known.pin?.declared) || known
+        const { topic } = withQueueResolved({
+          ...(input.queue && jobTraitsOf(topicOf(old.message))),
+          ...givenOf(input),
+        })
+        const { version: _, ...times } = settings
+        return {
+          settings: { ...editedSettings(old, { name, ...times }), version },
+          message: editedMessage(old, { ...content, topic }, { broker, requester, messageBytesMax }),
+        }
+      }
       const { answer } = await storedChange(broker, memory, outcomeOf, ({ schedules }, nowMs, reply) =>
-        schedules.put(
-          { name, settings, message, queueSettings, user: requester.user, pin },
-          undefined,
-          scheduleGuard(requester, name),
-          nowMs,
-          reply,
-        ),
+        schedules.put({ name, ...wanted(), queueSettings, user: requester.user, pin }, undefined, guard, nowMs, reply),
       )
       const ignored =
         queueSettings && ignoredSettingsWarning(broker.listing.settingsWithHistoryOf(group), queueSettings)
@@ -138,6 +151,11 @@ function withQueueResolved(input: Omit<CheckedInputOf<'setSchedule'>, 'settings'
   const group = groupOfQueue(queue)
   const skipWhileOpen = change.skipWhileOpen === queue ? group : change.skipWhileOpen
   return { ...change, name: scheduleOfQueue(queue, change.name), topic: jobTopicOf(group, traits), skipWhileOpen }
+}
+
+/** The fields that are not undefined. */
+function givenOf<Fields extends object>(fields: Fields): Fields {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as Fields
 }
 
 /** Settles when the runs over which a test has moved the clock have come; at once with a real clock. */

@@ -22,7 +22,7 @@ interface QueueOption {
   readonly queue?: string
 }
 
-/** Options of `schedules set`. An option that is not given has its default. */
+/** Options of `schedules set`. An option that is not given keeps its value. */
 interface ScheduleOptions extends QueueOption {
   readonly kind?: string
   readonly cron?: string
@@ -40,6 +40,7 @@ interface ScheduleOptions extends QueueOption {
   readonly ttl?: number
   readonly scheduleVersion?: number
   readonly pin?: boolean
+  readonly replace?: boolean
 }
 
 type ScheduleChange = `${'set' | 'edit' | 'pause' | 'resume' | 'run' | 'delete'}Schedule`
@@ -184,13 +185,14 @@ function outcomesText(runs: ScheduleDetails['lastRuns'] = []): string | undefine
 function addSet(schedules: Command): void {
   const set: Command = addVerb(schedules, 'set', {
     operation: 'setSchedule',
-    description: 'create a schedule, or replace its settings and its message',
+    description: 'create a schedule, or change the given settings of one',
     help: `
 Examples:
   gomqctl schedules set nightly --queue reports full --cron '0 2 * * *' --time-zone Europe/Berlin
+  gomqctl schedules set nightly --queue reports --cron '0 3 * * *'   the same, an hour later
   gomqctl schedules set beat jobs/check --every 10m
 
-Options that you leave out get their defaults, and the answer says what has changed.
+What you leave out stays as it is, and the answer says what has changed. -H replaces all headers.
 A paused schedule stays paused. Without --pin, a program that declares the schedule undoes the
 change when it starts.
 `,
@@ -203,10 +205,13 @@ change when it starts.
       command: Command,
     ) => {
       const { topic, body } = contentOf(options, first, second)
-      if ((options.cron === undefined) === (options.every === undefined))
+      if (options.cron !== undefined && options.every !== undefined)
         command.error("error: say when the schedule runs, either with --cron '0 2 * * *' or with --every 10m")
-      const { every: everyMs, header: headers, ttl: ttlMs, scheduleVersion: version, ...same } = options
-      const schedule = await run.call({ name, topic, body, everyMs, headers, ttlMs, version, ...same }).catch(inOptions)
+      const { every: everyMs, header: headers, ttl: ttlMs, scheduleVersion: version, replace, ...same } = options
+      const content = replace ? { body: body ?? '' } : { body, ifExists: 'merge' as const }
+      const schedule = await run
+        .call({ name, topic, ...content, everyMs, headers, ttlMs, version, ...same })
+        .catch(inOptions)
       // The broker's own warning does not name the option.
       const ignored = ignoredChange(version ?? 0, schedule.version)
       if (!ignored) return reportNext(run, schedule, `${name}:${changesText(schedule)}`)
@@ -237,6 +242,7 @@ change when it starts.
     .option('--ttl <time>', 'do not deliver a message after this time: 12h, 7d', parseTtlMs)
     .option(`${SCHEDULE_VERSION} <n>`, 'change nothing if the schedule has a higher version', parseOffset)
     .option('--pin', 'keep programs that declare the schedule from changing it')
+    .option('--replace', 'give everything that you leave out its default')
 }
 
 /** What `set` has changed of an existing schedule. */
@@ -257,7 +263,7 @@ function inOptionWords(change: string): string {
 function contentOf({ queue }: QueueOption, first: string | undefined, second: string | undefined) {
   if (queue === undefined ? first === undefined : second !== undefined)
     throw usageError('name either a topic, or a queue with --queue; put a text with spaces in quotes')
-  return queue === undefined ? { topic: first, body: second ?? '' } : { body: first ?? '' }
+  return queue === undefined ? { topic: first, body: second } : { body: first }
 }
 
 /** Adds a command whose first argument is a schedule. Its action gets the whole name, also with `--queue`. */

@@ -1,15 +1,25 @@
 import { durationText, type PolicyInfo, type PolicyPreview, type PolicySettings, sizeText } from '@gomq/api'
+import { GomqError } from '@gomq/client'
 import { Argument, type Command } from 'commander'
+import { ask } from '../../connecting/admin.js'
+import { usageError } from '../../output/exit.js'
 import { printable } from '../../output/format.js'
 import { type Columns, cellOf, pageText } from '../../output/lists.js'
 import { print } from '../../output/output.js'
 import { yesOrNo } from '../../output/table.js'
 import { durationWords } from '../../output/units.js'
 import { addAdminCommand, addCommand, addListCommand } from '../../program/command.js'
-import { parseAgeMs, parseCount, parseFilter, parseSizeBytes, parseTombstoneMs } from '../../program/options.js'
+import {
+  type GlobalOptions,
+  parseAgeMs,
+  parseCount,
+  parseFilter,
+  parseSizeBytes,
+  parseTombstoneMs,
+} from '../../program/options.js'
 import { makeChange } from '../../program/planned-change.js'
 
-/** Options of `policy set`; times are in milliseconds. A limit that is not given does not apply. */
+/** Options of `policy set`; times are in milliseconds. A limit that is not given stays as it is. */
 interface PolicyOptions {
   readonly maxAge?: number
   readonly maxBytes?: number
@@ -19,6 +29,7 @@ interface PolicyOptions {
   readonly compact?: boolean
   readonly compactByTopic?: boolean
   readonly tombstone?: number
+  readonly replace?: boolean
   readonly dryRun?: boolean
 }
 
@@ -123,7 +134,7 @@ function addSet(policy: Command): void {
   addAdminCommand(policy, 'set', {
     operation: 'setPolicy',
     previews: 'and asks',
-    description: 'create or replace the policy of a filter; without limits, messages are kept forever',
+    description: 'create the policy of a filter, or change the given limits of it',
     help: `
 Examples:
   gomqctl policy set 'metrics/#' --max-age 7d --max-bytes 1GiB
@@ -131,22 +142,20 @@ Examples:
   gomqctl policy set 'jobs/#' --keep-acked 7d             a work queue: finished jobs stay a week
   gomqctl policy set 'users/+' --compact --tombstone 48h  the last value of each key
   gomqctl policy set 'state/+' --compact-by-topic         the last value of each device
-  gomqctl policy set 'metrics/kept'                       kept forever, whatever metrics/# says
+  gomqctl policy set 'metrics/kept' --replace             kept forever, whatever metrics/# says
 
+Limits that you leave out stay. To remove one, give --replace and the limits that you want.
 A dry run says how many messages would go at once, and which readers would lose some.
 It prints how many bytes the policy would remove, how many would stay, and the offset.
 `,
     action: async (run, filter: string, options: PolicyOptions) => {
-      const settings: PolicySettings = {
-        maxAgeMs: options.maxAge,
-        maxBytes: options.maxBytes,
-        maxCount: options.maxCount,
-        isAckedRemoved: options.acked,
-        keepAckedMs: options.keepAcked,
-        isCompacted: options.compact,
-        isCompactedByTopic: options.compactByTopic,
-        tombstoneMs: options.tombstone,
-      }
+      const old = options.replace ? undefined : await storedPolicy(run.globals, filter)
+      const settings = settingsOf(options, old)
+      // For a new filter, this command means "keep for ever".
+      if (options.tombstone === undefined && !hasLimits(settingsOf(options)) && hasLimits(settings))
+        throw usageError(
+          `${policyWords(filter, settings)}; name a limit to change, or give --replace to keep them for ever`,
+        )
       if (options.dryRun) run.reporter.report(printable(`the policy would be: ${policyWords(filter, settings)}`))
       const answer = await makeChange(
         run,
@@ -173,6 +182,36 @@ It prints how many bytes the policy would remove, how many would stay, and the o
       'keep a tombstone (the empty last message of a key) for this time (default: 24h)',
       parseTombstoneMs,
     )
+    .option('--replace', 'remove the limits that you leave out')
+}
+
+/** @returns undefined if the filter has no policy */
+async function storedPolicy(globals: GlobalOptions, filter: string): Promise<PolicyInfo | undefined> {
+  try {
+    return (await ask(globals, 'listPolicies', { filter })).items[0]
+  } catch (error) {
+    if (error instanceof GomqError && error.code === 'NO_SUCH_POLICY') return undefined
+    throw error
+  }
+}
+
+/** The limits of the options, and for the others those of `old`. */
+function settingsOf(options: PolicyOptions, old?: PolicyInfo): PolicySettings {
+  return {
+    maxAgeMs: options.maxAge ?? old?.maxAgeMs ?? undefined,
+    maxBytes: options.maxBytes ?? old?.maxBytes ?? undefined,
+    maxCount: options.maxCount ?? old?.maxCount ?? undefined,
+    isAckedRemoved: options.acked ?? (old?.isAckedRemoved || undefined),
+    // --acked and --keep-acked are two values of one setting, and so are the two kinds of compaction.
+    keepAckedMs: options.keepAcked ?? (options.acked ? undefined : old?.keepAckedMs),
+    isCompacted: options.compact ?? (old?.isCompacted || undefined),
+    isCompactedByTopic: options.compactByTopic ?? (options.compact ? undefined : old?.isCompactedByTopic),
+    tombstoneMs: options.tombstone ?? old?.tombstoneMs,
+  }
+}
+
+function hasLimits({ tombstoneMs: _, ...limits }: PolicySettings): boolean {
+  return Object.values(limits).some((limit) => limit !== undefined)
 }
 
 function filterArgument(): Argument {

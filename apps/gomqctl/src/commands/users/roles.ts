@@ -1,5 +1,8 @@
+import type { RoleInfo } from '@gomq/api'
 import type { Command } from 'commander'
+import { pagesOf } from '../../connecting/admin.js'
 import { addAdminCommand, addCommand, addListCommand } from '../../program/command.js'
+import type { GlobalOptions } from '../../program/options.js'
 import { makeChange } from '../../program/planned-change.js'
 import {
   liftsDenial,
@@ -32,18 +35,31 @@ Examples:
   })
   const set = addAdminCommand(roles, 'set', {
     operation: 'setRole',
-    description:
-      'set what a role may do, replacing its previous permissions; its deny rules stay unless you give --deny or --no-deny',
+    description: 'create a role, or change what it may do; only the given lists are replaced',
     previews: 'and asks',
-    action: (run, name: string, options: PermissionOptions) =>
-      makeChange(
+    action: async (run, name: string, options: PermissionOptions & { replace?: boolean }) => {
+      const old = options.replace ? undefined : await storedRole(run.globals, name)
+      const {
+        publish = old?.publish,
+        subscribe = old?.subscribe,
+        administer = old?.administer,
+        deny,
+      } = permissionsOf(options)
+      await makeChange(
         run,
         'setRole',
-        { name, ...permissionsOf(options) },
+        { name, publish, subscribe, administer, deny },
         { confirmation: `Set the role ${name}?`, isGrave: liftsDenial, done: () => `the role ${name} is set` },
-      ),
+      )
+    },
   })
-  withPermissionOptions(set).argument('<role>').option('--no-deny', "remove the role's deny rules")
+  withPermissionOptions(set)
+    .argument('<role>')
+    .option('--no-publish', "remove the role's publish permissions")
+    .option('--no-subscribe', "remove the role's subscribe permissions")
+    .option('--no-administer', "remove the role's administer permissions")
+    .option('--no-deny', "remove the role's deny rules")
+    .option('--replace', 'remove the permissions that you leave out; deny rules stay')
   addAdminCommand(roles, 'remove', {
     operation: 'deleteRole',
     aliases: ['rm', 'delete'],
@@ -57,4 +73,13 @@ Examples:
         { confirmation: `Remove the role ${name}?`, isGrave: liftsDenial, done: () => `the role ${name} is removed` },
       ),
   }).argument('<role>')
+}
+
+/** @returns undefined if no role has this name */
+async function storedRole(globals: GlobalOptions, name: string): Promise<RoleInfo | undefined> {
+  for await (const roles of pagesOf(globals, 'listRoles', {})) {
+    const found = roles.find((role) => role.name === name)
+    if (found !== undefined) return found
+  }
+  return undefined
 }

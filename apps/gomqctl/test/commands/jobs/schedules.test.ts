@@ -40,14 +40,14 @@ test('the result of an action is described in a sentence', async () => {
 })
 
 test.each([
-  ['--every 10s --version 2', { everyMs: 10_000, version: 2 }],
+  ['--every 10s --version 2 --replace', { everyMs: 10_000, version: 2, body: '' }],
   [
     '--every 10m --version=2 -k a -H b=c --ttl 1h',
-    { everyMs: 600_000, version: 2, key: 'a', headers: { b: 'c' }, ttlMs: 3_600_000 },
+    { everyMs: 600_000, version: 2, key: 'a', headers: { b: 'c' }, ttlMs: 3_600_000, ifExists: 'merge' },
   ],
 ])('schedules set s t %s', async (line, fields) => {
   const { requests } = await against(`schedules set s t ${line}`, [NIGHTLY])
-  expect(requests).toEqual([['PUT /v1/schedules', { name: 's', topic: 't', body: '', ...fields }]])
+  expect(requests).toEqual([['PUT /v1/schedules', { name: 's', topic: 't', ...fields }]])
 })
 
 test('a change that the broker has ignored is reported, and so is its warning, also with --quiet', async () => {

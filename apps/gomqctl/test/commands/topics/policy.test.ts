@@ -26,8 +26,8 @@ test('policies are shown in the units that people write', async () => {
 })
 
 test('only limits that were given are sent', async () => {
-  expect((await against('policy set a', [POLICY])).requests).toEqual([['PUT /v1/policies', { filter: 'a' }]])
-  const line = 'policy --max-age 1s set a --max-bytes 1KiB --max-count 3 --acked --compact --tombstone 0'
+  expect((await against('policy set a --replace', [POLICY])).requests).toEqual([['PUT /v1/policies', { filter: 'a' }]])
+  const line = 'policy --max-age 1s set a --max-bytes 1KiB --max-count 3 --acked --compact --tombstone 0 --replace'
   const limits = {
     maxAgeMs: 1000,
     maxBytes: 1024,
@@ -37,6 +37,26 @@ test('only limits that were given are sent', async () => {
     tombstoneMs: 0,
   }
   expect((await against(line, [POLICY])).requests).toEqual([['PUT /v1/policies', { filter: 'a', ...limits }]])
+})
+
+test('set keeps the limits that it leaves out', async () => {
+  const sent = async (options: string, old: object) =>
+    (await against(`policy set a/# ${options}`, [{ items: [{ ...POLICY, ...old }] }, POLICY])).requests[1]?.[1]
+  const { maxCount: _, before: __, isAckedRemoved: ___, ...kept } = POLICY
+  const acked = { isAckedRemoved: true, keepAckedMs: 5, isCompactedByTopic: true }
+  expect(await sent('--max-count 3', acked)).toEqual({ ...kept, ...acked, maxCount: 3 })
+  expect(await sent('--acked --compact', acked)).toEqual({ ...kept, isAckedRemoved: true })
+})
+
+test('set without limits keeps the messages of a new filter for ever, and does not drop the limits of a policy', async () => {
+  expect((await against('policy set a', [{ code: 'NO_SUCH_POLICY' }, POLICY])).requests[1]).toEqual([
+    'PUT /v1/policies',
+    { filter: 'a' },
+  ])
+  expect(await against('policy set a/#', [{ items: [POLICY] }])).toMatchObject({
+    exitCode: 64,
+    stderr: expect.stringMatching(/older than 7 days.*give --replace/),
+  })
 })
 
 test.each(['delete', 'remove', 'rm'])('policy %s removes a policy', async (verb) => {
@@ -70,7 +90,7 @@ test.each([
   ],
   [{ maxAgeMs: null, maxBytes: null, isCompacted: false }, 'messages of a/# are kept for ever'],
 ])('a policy with %j is described in a sentence', async (change, words) => {
-  expect((await against('policy set a/#', [{ ...POLICY, ...change }])).stderr).toBe(`${words}\n`)
+  expect((await against('policy set a/# --replace', [{ ...POLICY, ...change }])).stderr).toBe(`${words}\n`)
 })
 
 test('a dry run shows what would be removed: sizes on a terminal, bytes in a pipe', async () => {
@@ -81,7 +101,7 @@ test('a dry run shows what would be removed: sizes on a terminal, bytes in a pip
     liveBytes: 100,
     effect: [{ fate: 'removed', noun: 'message', count: 3 }],
   }
-  const line = 'policy set a --max-age 1d --dry-run'
+  const line = 'policy set a --max-age 1d --dry-run --replace'
   expect(await against(line, [answer], true)).toMatchObject({
     requests: [['PUT /v1/policies?dryRun=true', { filter: 'a', maxAgeMs: 86_400_000 }]],
     stdout: 'REMOVED  KEPT  BEFORE\n2KiB     100B  12\n',

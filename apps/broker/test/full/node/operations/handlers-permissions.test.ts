@@ -625,6 +625,19 @@ test('the answer to a changed policy names only a group that the user may see', 
     expect([status, json['keptFor']]).toEqual([200, undefined])
 })
 
+test('a merge moves the payload of a schedule only for a user who may read it', async () => {
+  const { http } = await scene()
+  await http('administrator', 'changeUser', { name: 'outsider', publish: ['own/#', 'hidden'] })
+  await http('administrator', 'setSchedule', { name: 'moved', everyMs: 3_600_000, topic: 'hidden', body: 'secret' })
+  const merge = async (user: 'outsider' | 'administrator', topic: string) =>
+    (await http(user, 'setSchedule', { name: 'moved', topic, key: 'k', ifExists: 'merge' })).json
+  expect([await merge('outsider', 'hidden'), await merge('outsider', 'own/1')]).toMatchObject([
+    { topic: 'hidden' },
+    { code: NO },
+  ])
+  expect(await merge('administrator', 'own/1')).toMatchObject({ topic: 'own/1' })
+})
+
 test('an answer is repeated only while the user has the permissions for it', async () => {
   const { http, connect } = await scene()
   const native = await connect('outsider')
