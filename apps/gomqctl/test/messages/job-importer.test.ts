@@ -23,7 +23,7 @@ function importer(states: Record<string, string | GomqError> = {}, known: Import
   }
   const log = { mayHaveHad: async () => true, statusOf: vi.fn(async () => known) }
   const mq = { queue: () => queue } as unknown as GomqClient
-  const jobs = new JobImporter(mq, {} as Reporter, log as unknown as TargetLog, () => false)
+  const jobs = new JobImporter(mq, {} as Reporter, log as unknown as TargetLog, false)
   const add = (id: string, after?: string[]) => jobs.add(jobOf(id, after), { topic: 't', value: id })
   const sentIds = async () => {
     await new Promise(setImmediate)

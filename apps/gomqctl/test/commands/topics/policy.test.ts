@@ -49,7 +49,7 @@ test('set keeps the limits that it leaves out', async () => {
 })
 
 test('set without limits keeps the messages of a new filter for ever, and does not drop the limits of a policy', async () => {
-  expect((await against('policy set a', [{ code: 'NO_SUCH_POLICY' }, POLICY])).requests[1]).toEqual([
+  expect((await against('policy set a', [{ code: 'NO_SUCH_POLICY', detail: 'none' }, POLICY])).requests[1]).toEqual([
     'PUT /v1/policies',
     { filter: 'a' },
   ])
