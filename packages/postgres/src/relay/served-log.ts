@@ -92,7 +92,7 @@ export class ServedLog {
     return this.isAdmitted(store)
   }
 
-  /** Renews the lease, also while the broker is away. A relay whose client is closed gives the lease up. */
+  /** Renews the lease, also while the broker is away. A relay whose client is closed ends the lease. */
   async renew(run: Run): Promise<void> {
     if (Object(this.#mq)[isClosedKey]) return this.leave(run)
     const { isConnected } = this.#mq

@@ -90,7 +90,7 @@ test('a relay keeps the tables while its broker is away, and until it is closed'
   expect(await clipsAt(mail)).toBe(1)
 })
 
-test('a relay whose client is closed gives the tables up', async () => {
+test('a relay whose client is closed releases the tables', async () => {
   const [video, mail] = [await setUp(), await setUp()]
   relayOf(video, video.mq)
   await sendClip(video)
