@@ -157,7 +157,7 @@ export class QueueJob<
   /**
    * Stores how far the job has come, beside its payload. Later attempts get it as `job.checkpoint`. Resolves when it is
    * on disk, and waits during an outage. Let its errors end the handler. After INVALID_ARGUMENT or MESSAGE_TOO_LARGE
-   * the job is then dead at once, also after `postpone`.
+   * the job is then dead at once, even if it was postponed.
    *
    *     for (let row = job.checkpoint ?? 0; row < rows.length; row++) {
    *       await pay(rows[row])
