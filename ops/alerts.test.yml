@@ -267,20 +267,6 @@ tests:
               summary: The certificate of b1 expires in 3d 0h 0m 0s.
               runbook: docs/operating/monitoring.md#gomqcertificateexpires
 
-  - name: a user who was deleted from the file
-    interval: 1m
-    input_series:
-      - series: gomq_users_left{instance="b1"}
-        values: 1x5
-    alert_rule_test:
-      - eval_time: 0m
-        alertname: GomqUsersLeft
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: b1 }
-            exp_annotations:
-              summary: Users who were deleted from the users file of b1 can still log in.
-              runbook: docs/operating/monitoring.md#gomqusersleft
-
   - name: a disk that hangs, and damage that is mended at once
     interval: 1m
     input_series:

@@ -307,13 +307,6 @@ groups:
           summary: The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} ahead of the system clock.
           runbook: docs/operating/monitoring.md#gomqclockahead
 
-      - alert: GomqUsersLeft
-        expr: gomq_users_left > 0
-        labels: { severity: warning }
-        annotations:
-          summary: Users who were deleted from the users file of {{ $labels.instance }} can still log in.
-          runbook: docs/operating/monitoring.md#gomqusersleft
-
       - alert: GomqCertificateExpires
         expr: gomq_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         labels: { severity: warning }

@@ -49,17 +49,18 @@ export function TokensPage(): JSX.Element {
                 },
                 {
                   head: '',
-                  cell: ({ user, name }) => (
-                    <Change
-                      label="Revoke"
-                      about={`${name} of ${user}`}
-                      confirmation={`Revoke the token ${name} of ${user}?${isOfSession({ user, name }) ? ' This signs you out.' : ''}`}
-                      operation="revokeToken"
-                      input={{ user, name }}
-                      done={() => `The token ${name} is revoked.`}
-                      onDone={refresh}
-                    />
-                  ),
+                  cell: ({ user, name }) =>
+                    signedInUser() !== undefined && (
+                      <Change
+                        label="Revoke"
+                        about={`${name} of ${user}`}
+                        confirmation={`Revoke the token ${name} of ${user}?${isOfSession({ user, name }) ? ' This signs you out.' : ''}`}
+                        operation="revokeToken"
+                        input={{ user, name }}
+                        done={() => `The token ${name} is revoked.`}
+                        onDone={refresh}
+                      />
+                    ),
                 },
               ]}
             />

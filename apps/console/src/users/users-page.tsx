@@ -84,7 +84,8 @@ export function UsersPage(): JSX.Element {
   )
 }
 
-function Login({ user: { login, oldPasswordUntil } }: { readonly user: UserInfo }): JSX.Element {
+function Login({ user: { login, isLocked, oldPasswordUntil } }: { readonly user: UserInfo }): JSX.Element {
+  if (isLocked) return <>locked, because it was deleted from the users file</>
   return (
     <>
       {LOGINS[login]}

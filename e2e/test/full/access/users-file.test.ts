@@ -15,7 +15,7 @@ test('users and roles from a file exist from the start, change with the file on 
   const file = join(files.directory, 'users.json')
   writeFileSync(join(files.directory, 'ann.txt'), 'correct horse\n')
   writeFileSync(join(files.directory, 'device.txt'), 'battery staple\n')
-  const declare = (publish: string[]) =>
+  const declare = (publish: string[], ...more: object[]) =>
     writeFileSync(
       file,
       JSON.stringify({
@@ -26,6 +26,7 @@ test('users and roles from a file exist from the start, change with the file on 
         users: [
           { name: 'd7', roles: ['device'], passwordFile: 'device.txt' },
           { name: 'ann', roles: ['operators'], passwordFile: 'ann.txt' },
+          ...more,
         ],
       }),
     )
@@ -47,7 +48,7 @@ test('users and roles from a file exist from the start, change with the file on 
   writeFileSync(file, '{')
   process.kill(broker.pid, 'SIGHUP')
   await expect.poll(() => broker.stderr).toContain('cannot be applied; nothing was changed')
-  writeFileSync(file, JSON.stringify({ roles: [{ name: 'device', publish: ['third'] }], users: [{ name: 'new' }] }))
+  declare(['third'], { name: 'new' })
   process.kill(broker.pid, 'SIGHUP')
   await expect.poll(() => broker.stderr).toContain('changes before the error stay')
   await device.publish('third', 'on', { qos: 1 })
@@ -100,7 +101,7 @@ function declareAdministrators(directory: string, ...names: string[]): string[] 
   return ['--users-file', join(directory, 'users.json')]
 }
 
-test('a user who was deleted from the file raises an alert, until its command has removed that user', async () => {
+test('a user who was deleted from the file is locked after a restart, and gets no new password or token', async () => {
   using files = new CertificateAuthority()
   const start = (...names: string[]) =>
     BrokerProcess.start({
@@ -112,12 +113,16 @@ test('a user who was deleted from the file raises an alert, until its command ha
   expect(await gomqctl(first, ['users', 'add', 'by-command', '--generate'], { env })).toMatchObject({ code: 0 })
   await first.stop()
   await using broker = await start('ann')
-  const headers = { authorization: `Basic ${btoa('ann:correct horse')}` }
-  const read = async (path: string) => (await fetch(broker.httpUrl + path, { headers })).text()
-  expect(await read('/v1/troubles')).toContain('run: gomqctl users remove leaver')
-  expect(await read('/metrics')).toContain('\ngomq_users_left 1\n')
-  await gomqctl(broker, ['users', 'remove', 'leaver'], { env })
-  await expect.poll(() => read('/metrics')).toContain('\ngomq_users_left 0\n')
+  const { stdout } = await gomqctl(broker, ['users', 'list'], { env })
+  expect(stdout.match(/^\S+(?=\s+locked)/gm)).toEqual(['leaver'])
+  const logIn = (password: string) => connect(broker.url, { username: 'leaver', password })
+  await expect(logIn('correct horse')).rejects.toThrow('the user "leaver" is locked')
+  await expect(logIn('a wrong one')).rejects.toThrow('the user name or the password is wrong')
+  for (const line of ['users passwd leaver --generate', 'tokens add new --user leaver'])
+    expect(await gomqctl(broker, line.split(' '), { env })).toMatchObject({
+      stdout: '',
+      stderr: expect.stringContaining('is locked'),
+    })
 })
 
 test.for<[string, string[], number, string]>([

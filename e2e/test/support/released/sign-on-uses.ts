@@ -52,7 +52,7 @@ export async function leaveSignOn(
     reload([...declared, `${half}-deleted`])
     await expect.poll(() => userOf(broker, `${half}-deleted`)).toBeDefined()
     reload(declared)
-    await expect.poll(() => leftUsersOf(broker)).toBe(declared.length)
+    await expect.poll(() => lockedUsersOf(broker)).toBe(declared.length)
   })
   return { writtenAtMs, sessions }
 }
@@ -68,13 +68,13 @@ export async function expectSignOn(broker: HostedBroker, { writtenAtMs, sessions
     expect(await statusOf(`${half}-ann`, 'PUT /v1/users', { name, login: 'generated' })).toBe(403)
     expect(await statusOf(`${half}-leaver`)).toBe(401)
   }
-  expect(await leftUsersOf(broker)).toBe(HALVES.length)
+  expect(await lockedUsersOf(broker)).toBe(HALVES.length)
 
   await broker.restart({
     args: ['--users-file', writeUsersFile(temporaryDirectory(), [])],
     writtenAtMs: writtenAtMs + 12 * HOUR_MS,
   })
-  await expect.poll(() => leftUsersOf(broker)).toBe(2 * HALVES.length)
+  await expect.poll(() => lockedUsersOf(broker)).toBe(2 * HALVES.length)
   for (const half of HALVES) expect(await statusOf(`${half}-ann`)).toBe(401)
 }
 
@@ -93,7 +93,6 @@ async function userOf(broker: RunningBroker, name: string): Promise<object | und
 }
 
 /** The number of users that were deleted from the users file, and still exist. */
-async function leftUsersOf({ httpUrl }: RunningBroker): Promise<number> {
-  const metrics = await (await fetch(`${httpUrl}/metrics`, { headers: AS_ROOT })).text()
-  return Number(/^gomq_users_left (\d+)/m.exec(metrics)?.[1])
+async function lockedUsersOf(broker: RunningBroker): Promise<number | undefined> {
+  return (await ask(broker, 'GET /v1/users', AS_ROOT)).items?.filter((user) => user['isLocked']).length
 }

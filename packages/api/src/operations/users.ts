@@ -19,6 +19,8 @@ export interface UserInfo extends TopicPermissions {
   readonly name: string
   /** `none`: the user `anonymous`, for clients that name no user. `oidc`: single sign-on. */
   readonly login: 'password' | 'generated' | 'certificate' | 'none' | 'oidc'
+  /** Present if the user was deleted from the users file, and cannot log in. */
+  readonly isLocked?: boolean
   readonly roles: readonly string[]
   /** Until when the previous password is still accepted, in milliseconds since 1970. */
   readonly oldPasswordUntil?: number
@@ -36,6 +38,7 @@ const USER = object<UserInfo>({
     ['password', 'generated', 'certificate', 'none', 'oidc'],
     'none: the user `anonymous`, for clients that name no user. oidc: single sign-on.',
   ),
+  isLocked: optional(boolean('Present if the user was deleted from `--users-file`, and cannot log in.')),
   roles: list(string()),
   ...PERMISSIONS,
   oldPasswordUntil: optional(
@@ -76,7 +79,7 @@ export const getOwnRights: Operation<{ readonly topic?: string | undefined }, Ow
     description: 'Your permissions, including those of your roles.',
     shape: object<OwnRights>({
       mayPublish: boolean('Whether you may publish, enqueue and edit payloads.'),
-      mayAdminister: boolean('Whether you may administer it.'),
+      mayAdminister: boolean('Whether you may administer it. For `#`: whether you are an administrator.'),
       mayMonitor: boolean('Whether you may monitor the broker.'),
     }),
   },

@@ -17,7 +17,7 @@ export interface TopicPermissions {
   readonly subscribe: readonly string[]
   /** `#` makes an administrator. */
   readonly administer: readonly string[]
-  /** Neither published to nor read, whatever else allows it. */
+  /** Not published to, read or administered, whatever else allows it. */
   readonly deny?: readonly string[]
 }
 
@@ -50,6 +50,40 @@ function rules(description: string): Field<string[]> {
   }
 }
 
+/** White space at an end of a level, or a character that looks like nothing or like a plain space. */
+const UNSEEN = /(?<=^|\/)\s|\s(?=\/|$)|[^\S ]|[\p{Cc}\p{Default_Ignorable_Code_Point}]/u
+
+/** In emoji and some scripts, these invisible characters are part of a word. */
+const JOINERS = /(?<=\P{ASCII})[\p{Join_Control}\p{Variation_Selector}]/gu
+
+/** `%C3` is a byte of an encoded URL. */
+const WRONG_PLACEHOLDER = /%U|%C(?![\da-fA-F])/
+
+/** A mistake in another rule shows at once, because a client is refused. A mistaken deny rule would go unnoticed. */
+function denyRules(description: string): Field<string[]> {
+  const field = rules(description)
+  return {
+    ...field,
+    parse: (value, name) => {
+      const parsed = field.parse(value, name)
+      for (const rule of parsed) {
+        const fault = faultOfDenyRule(rule)
+        if (fault !== undefined) refuse(`${name} has ${shown(rule)}, which would not deny what it seems to: ${fault}`)
+      }
+      return parsed
+    },
+  }
+}
+
+function faultOfDenyRule(rule: string): string | undefined {
+  if (WRONG_PLACEHOLDER.test(rule)) return "only %u, in lower case, stands for the user's name"
+  const unseen = UNSEEN.exec(rule.replace(JOINERS, ''))?.[0]
+  if (unseen === undefined) return undefined
+  const code = unseen.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')
+  const what = unseen === ' ' ? 'a level begins or ends with a space' : `it has the invisible character U+${code}`
+  return `${what}; remove that, or write + for a level that has it`
+}
+
 const permission = (description: string): Field<string[]> =>
   rules(`${description} \`%u\` stands for the user's name and \`%c\` for the client id.`)
 
@@ -58,8 +92,8 @@ export const PERMISSION_FIELDS: Fields<SomePermissions> = {
   publish: permission('Topic filters that may be published to.'),
   subscribe: permission('Topic filters that may be read.'),
   administer: permission('Topic filters whose policies and topics may be changed; `#` makes an administrator.'),
-  deny: rules(
-    "Topic filters that may be neither published to nor read, whatever else allows it. `%u` stands for the user's name.",
+  deny: denyRules(
+    "Topic filters that may not be published to, read or administered, whatever else allows it. `%u` stands for the user's name.",
   ),
 }
 

@@ -52,9 +52,11 @@ export interface Authorizer {
    * may also administer.
    */
   mayAdminister?(identity: Identity, filter: string): GomqError | undefined
+  /** Checks whether the user may change users and the cluster. Without this method, it must administer `#`. */
+  mayAdministerBroker?(identity: Identity): GomqError | undefined
   /** Whether the user has a role. Missing: there are no roles. */
   hasRole?(identity: Identity, role: string): boolean
-  /** Checks whether the user may monitor the broker. Without this method, every user who may administer `#` may. */
+  /** Checks whether the user may monitor the broker. Without this method, every administrator may. */
   mayMonitor?(identity: Identity): GomqError | undefined
   /**
    * The current identity of the owner of a session without a connection. Undefined: the owner no longer exists, and the

@@ -73,6 +73,11 @@ export class ClientPermissions {
     return this.#denied.length > 0
   }
 
+  /** Whether the client may change users and the cluster. Deny rules take only topics away. */
+  get isAdministrator(): boolean {
+    return this.#administer.covers('#')
+  }
+
   mayPublish(given: string): boolean {
     if (this.#isPlainOnly && given.startsWith('$')) return false
     const topic = queueOf(given) ?? given
@@ -91,12 +96,12 @@ export class ClientPermissions {
 
   /**
    * Whether the client may read everything that the filter matches. For a shared subscription, its inner filter counts.
-   * A user who may administer everything may also read the broker's status messages, which `#` does not match.
+   * An administrator may also read the broker's status messages, which `#` does not match.
    */
   maySubscribe(filter: string): boolean {
     if (this.#isPlainOnly && filter.startsWith('$')) return false
     const read = queueOf(filter) ?? sharedParts(filter)?.filter ?? filter
-    return this.#isAllowed(read) && !this.#deniedLike(read).some((denied) => commonFilter(denied, read) !== undefined)
+    return this.#isAllowed(read) && !this.#matchesDenied(read)
   }
 
   /**
@@ -120,11 +125,12 @@ export class ClientPermissions {
   }
 
   /**
-   * Whether the client may administer everything that the filter matches; `#` means everything. A client that may both
-   * add to a queue and work on it may also administer it.
+   * Whether the client may administer everything that the filter matches, so none of it may be denied. A client that
+   * may both add to a queue and work on it may also administer it.
    */
   mayAdminister(filter: string): boolean {
     const queue = queueOf(filter)
+    if (this.#matchesDenied(queue ?? filter)) return false
     if (queue === undefined) return this.#administer.covers(queueOfEvents(filter) ?? filter)
     return this.#administer.covers(queue) || (this.mayPublish(queue) && this.maySubscribe(queue))
   }
@@ -134,7 +140,11 @@ export class ClientPermissions {
     // Events need the permission to list all jobs of their queue.
     const queues = queueOfEvents(filter)
     if (queues !== undefined) return this.#subscribe.covers(queues) || this.#administer.covers(queues)
-    return this.#subscribe.covers(filter) || (/^\$SYS(\/|$)/.test(filter) && this.mayAdminister('#'))
+    return this.#subscribe.covers(filter) || (/^\$SYS(\/|$)/.test(filter) && this.isAdministrator)
+  }
+
+  #matchesDenied(filter: string): boolean {
+    return this.#deniedLike(filter).some((denied) => commonFilter(denied, filter) !== undefined)
   }
 
   /** The permitted filters that may overlap with this one. */

@@ -49,8 +49,7 @@ export function maySeeMessage(principal: Principal, topic: string | undefined): 
 
 /** Like {@link maySeeMessage}, for the record at this offset. It may be the dead letter of a denied message. */
 export function maySeeStored(principal: Principal, batch: Uint8Array, offset: number): boolean {
-  const topic = topicOf(batch)
-  return principal.mayManage([topic]) || (principal.mayRead(topic) && !principal.isDeniedLetter(batch, offset))
+  return principal.maySee(topicOf(batch)) && !principal.isDeniedLetter(batch, offset)
 }
 
 /**
@@ -58,7 +57,7 @@ export function maySeeStored(principal: Principal, batch: Uint8Array, offset: nu
  * former topic of the group, or be a dead letter with the key of a denied message.
  */
 export function maySeeAllTenants(principal: Principal, { settings, periods, formerTopics }: Group): boolean {
-  if (settings.tenants?.by === 'key' && principal.hasDenials && !principal.mayManage(settings.filters)) return false
+  if (settings.tenants?.by === 'key' && principal.hasDenials) return false
   return (
     periods.every(({ spans }) => spans.every(([filter]) => principal.maySee(filter))) &&
     formerTopics.every(([, filters]) => filters.every((filter) => principal.maySee(filter)))

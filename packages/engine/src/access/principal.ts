@@ -2,8 +2,8 @@ import { baseOffsetOf, type GomqError } from '@gomq/protocol'
 import type { Authorizer, Identity } from './authorizer.js'
 import { hiddenLetters } from './letter-access.js'
 
-/** What a user may do with topics. `monitor` is about the whole broker, so its topic is always `#`. */
-export type Permission = 'publish' | 'read' | 'manage' | 'monitor'
+/** What a user may do with topics. `monitor` and `administer` are about the broker, so their topic is always `#`. */
+export type Permission = 'publish' | 'read' | 'manage' | 'monitor' | 'administer'
 
 /**
  * The sender of a packet or an HTTP request, and its permissions. Every answer follows the current permissions. A
@@ -28,9 +28,9 @@ export class Principal {
     return this.#identity.user ?? undefined
   }
 
-  /** Whether the user may administer everything. */
+  /** Whether the user may change users and the cluster. Topics may still be {@link isDenied denied} to it. */
   get isAdministrator(): boolean {
-    return this.mayManage(['#'])
+    return this.refusalOf('administer', '#') === undefined
   }
 
   /** Whether the user may monitor the broker, and see groups, sessions and subscriptions of other users. */
@@ -91,6 +91,10 @@ export class Principal {
     this.demand(() => this.refusalOf('monitor', '#'))
   }
 
+  administers(): void {
+    this.demand(() => this.refusalOf('administer', '#'))
+  }
+
   /** Why the user lacks a permission; undefined if the user has it. All other methods ask this one. */
   refusalOf(permission: Permission, filter: string): GomqError | undefined {
     const [authorizer, identity] = [this.#authorizer, this.#identity]
@@ -102,7 +106,11 @@ export class Principal {
       case 'manage':
         return (authorizer.mayAdminister ?? authorizer.maySubscribe).call(authorizer, identity, filter)
       case 'monitor':
-        return authorizer.mayMonitor ? authorizer.mayMonitor(identity) : this.refusalOf('manage', filter)
+        return authorizer.mayMonitor ? authorizer.mayMonitor(identity) : this.refusalOf('administer', filter)
+      case 'administer':
+        return authorizer.mayAdministerBroker
+          ? authorizer.mayAdministerBroker(identity)
+          : this.refusalOf('manage', filter)
     }
   }
 

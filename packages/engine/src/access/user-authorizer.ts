@@ -19,6 +19,14 @@ const PERMISSIONS_CHANGED = new GomqError(
   'the read permissions of the user have changed; connect again',
 )
 
+/** The refusal of a user who {@link Users.isLocked is locked}. */
+export function lockedOut(name: string): GomqError {
+  return new GomqError(
+    'AUTH_FAILED',
+    `the user ${JSON.stringify(name)} is locked, because it was deleted from --users-file; an operator can put it back`,
+  )
+}
+
 /** A subscription as the client has requested it. */
 export interface AskedSubscription {
   /** The topic filters in the request. */
@@ -38,7 +46,7 @@ class KnownIdentity implements Identity {
   readonly #users: Users
   #version = -1
   #rolesVersion = -1
-  /** Undefined: the user was removed. */
+  /** Undefined: the user was removed, or is locked. */
   #account: User | undefined
   #permissions: ClientPermissions | undefined
 
@@ -49,12 +57,12 @@ class KnownIdentity implements Identity {
     this.#proved = proved
   }
 
-  /** The current permissions; undefined if the user was removed or has a new password. */
+  /** The current permissions; undefined if the user was removed, is locked or has a new password. */
   get permissions(): ClientPermissions | undefined {
     const users = this.#users
     if (users.version === this.#version) return this.#permissions
     this.#version = users.version
-    const account = users.get(this.user)
+    const account = users.unlocked(this.user)
     if (account === this.#account && users.rolesVersion === this.#rolesVersion && !this.#permissions?.dependsOnOthers)
       return this.#permissions
     this.#account = account
@@ -72,7 +80,7 @@ class KnownIdentity implements Identity {
   }
 
   get mayMonitor(): boolean {
-    return this.hasRole(MONITOR_ROLE) || (this.permissions?.mayAdminister('#') ?? false)
+    return this.hasRole(MONITOR_ROLE) || (this.permissions?.isAdministrator ?? false)
   }
 }
 
@@ -122,6 +130,7 @@ export class UserAuthorizer implements Authorizer {
     if (isOwn === true) return OWN
     if (this.#users.count === 0 || (user === undefined && this.#users.admitsAnonymous)) return ANYBODY
     if (user === undefined) return new GomqError('AUTH_FAILED', NOBODY)
+    if (this.#users.isLocked(user)) return lockedOut(user)
     return (
       this.identify(user, clientId) ??
       new GomqError('AUTH_FAILED', signedLoginRefusalOf(this.#users, user) ?? 'the user was removed')
@@ -139,7 +148,7 @@ export class UserAuthorizer implements Authorizer {
   identify(name: string, clientId: string | null): Identity | undefined {
     const signed = signedUserOf(name)
     if (signed) return signedRoleOf(this.#users, signed) && new SignedIdentity(this.#users, name, signed, clientId)
-    const user = this.#users.get(name)
+    const user = this.#users.unlocked(name)
     return user && new KnownIdentity(this.#users, user, clientId)
   }
 
@@ -176,12 +185,15 @@ export class UserAuthorizer implements Authorizer {
     return { filters: parts.flatMap((part) => part.filters), denied: parts.flatMap((part) => part.denied) }
   }
 
-  /**
-   * Checks whether the user may change policies and topics of the filter; `#` means everything that an operator does.
-   */
+  /** Checks whether the user may change policies and topics of the filter. */
   mayAdminister(identity: Identity, filter: string): GomqError | undefined {
     if (this.#mayAll(identity)) return undefined
     return this.#permissionsOf(identity)?.mayAdminister(filter) ? undefined : refusalOf(identity, 'administer', filter)
+  }
+
+  mayAdministerBroker(identity: Identity): GomqError | undefined {
+    if (this.#mayAll(identity)) return undefined
+    return this.#permissionsOf(identity)?.isAdministrator ? undefined : refusalOf(identity, 'administer', '#')
   }
 
   hasRole(identity: Identity, role: string): boolean {
@@ -203,6 +215,7 @@ export class UserAuthorizer implements Authorizer {
    */
   refusalToStay(identity: Identity, filters: Iterable<string>): GomqError | undefined {
     if (this.#mayAll(identity)) return undefined
+    if (identity.user !== null && this.#users.isLocked(identity.user)) return lockedOut(identity.user)
     const permissions = this.#permissionsOf(identity)
     if (permissions === undefined && identity instanceof SignedIdentity)
       return new GomqError('AUTH_FAILED', signedLoginRefusalOf(this.#users, identity.user)!)

@@ -52,6 +52,21 @@ test('information about the broker is for users who administer everything, and f
   expect(may({ administer: ['#'] }, '$SYSTEM/a')).toBe(false)
 })
 
+test.each<[asked: string, may: boolean]>([
+  ['shop/mails', true],
+  ['$queues/shop/mails/$0/#', true],
+  ['$events/shop/mails', true],
+  ['shop/invoices', false],
+  ['$queues/shop/invoices/$0/#', false],
+  ['$events/shop/invoices', false],
+  ['shop/+', false],
+  ['#', false],
+])('an administrator to whom shop/invoices is denied may administer %s: %s', (asked, may) => {
+  const permissions = { ...NOTHING, administer: ['#'], deny: ['shop/invoices'] }
+  const one = new ClientPermissions(permissions, { user: 'ann', clientId: null })
+  expect([one.mayAdminister(asked), one.isAdministrator, one.maySubscribe('$SYS/#')]).toEqual([may, true, true])
+})
+
 test('each permission allows only its own action', () => {
   const holder = { user: 'ann', clientId: null }
   const publisher = new ClientPermissions({ ...NOTHING, publish: ['a'] }, holder)
@@ -107,7 +122,7 @@ test('a subscription delivers a topic exactly if it matches, is allowed and is n
     fc.property(fc.array(filter, { maxLength: 4 }), fc.array(filter, { maxLength: 2 }), filter, topic, (...given) => {
       const [subscribe, deny, asked, name] = given
       const one = new ClientPermissions(
-        { ...NOTHING, publish: subscribe, subscribe, deny },
+        { publish: subscribe, subscribe, administer: subscribe, deny },
         { user: 'ann', clientId: null },
       )
       const { filters, denied } = one.readableOf(asked, true) ?? { filters: [], denied: [] }
@@ -115,7 +130,8 @@ test('a subscription delivers a topic exactly if it matches, is allowed and is n
       const isAllowed = subscribe.some(matches) && !deny.some(matches)
       expect(filters.some(matches) && !denied.some(matches)).toBe(matches(asked) && isAllowed)
       expect([one.mayPublish(name), one.maySubscribe(name)]).toEqual([isAllowed, isAllowed])
-      if (one.maySubscribe(asked) && matches(asked)) expect(isAllowed).toBe(true)
+      expect(one.mayAdminister(name)).toBe(isAllowed)
+      if ((one.maySubscribe(asked) || one.mayAdminister(asked)) && matches(asked)) expect(isAllowed).toBe(true)
     }),
     { numRuns: 5_000 },
   )

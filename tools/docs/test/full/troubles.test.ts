@@ -66,7 +66,6 @@ const SCENES: Readonly<Record<string, readonly Scene[]>> = {
   idsNearLimit: [{ stats: { dedupeIds: 800 } }],
   memoryNearLimit: [{ stats: { memoryFill: 0.8 } }],
   certificate: [{ certificateSec: 7 * DAY_SEC }],
-  usersLeft: [{ stats: { leftUsers: 1 } }],
   scrubOverdue: [{ stats: { isScrubOverdue: 1 }, minutes: 35 }],
   publishSlow: [{ each: { quick: 985, slow: 15 } }],
   subscriptionExpired: [{ each: { expired: 1 } }],
@@ -151,7 +150,6 @@ async function samplesOf(metrics: Metrics, scene: Scene, minute: number): Promis
   const text = await metrics.text(stats, {
     clients,
     certificateEndMs,
-    leftUsers: broker.leftUsers.length,
     groups: [group],
     subscriptions: { behind: [subscriptionOf(scene)], waitSecMax: 0, unacked: 0 },
     jobs: new Map([['g', { ...group.jobs!, waits: group.waits, totals: new JobTotals() }]]),
@@ -185,7 +183,6 @@ function factsOf(scene: Scene, minute: number): { readonly broker: BrokerFacts; 
     logFault: scene.stats?.['isDiskStalled'] || scene.stats?.['damagedSegments'] ? 'the disk fails' : undefined,
     archiveError: stats['isArchiveFailing'] ? 'why' : undefined,
     certificateEndMs: scene.certificateSec && 1000 * scene.certificateSec,
-    leftUsers: scene.stats?.['leftUsers'] ? ['ann'] : [],
     publishes: { all: total('quick') + total('slow'), slow: total('slow') },
   }
   const attempts = { done: total('done'), failed: total('failed') }

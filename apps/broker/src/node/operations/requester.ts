@@ -17,6 +17,14 @@ const RECHECK_INTERVAL_MS = 500
 /** The identity of all requests while there are no users. */
 const ANYBODY: Identity = { user: null }
 
+/** The refusal of a change of users, roles or tokens by `anonymous`, even if it administers `#`. */
+export function anonymousChange(): GomqError {
+  return new GomqError(
+    'AUTH_FAILED',
+    'only users may change users, roles, passwords and tokens; send a user name and its password',
+  )
+}
+
 /** A permission to a topic or filter. */
 export type Grant = readonly [permission: Permission, filter: string]
 
@@ -54,6 +62,12 @@ export class Requester extends Principal {
     return () => clearInterval(timer)
   }
 
+  /** {@link maySee} for a list of many topics. An administrator also sees those that `#` does not match. */
+  topicTest(): (topic: string) => boolean {
+    if (!this.isAdministrator) return (topic) => this.maySee(topic)
+    return this.hasDenials ? (topic) => !this.isDenied(topic) : () => true
+  }
+
   /** @throws GomqError NOT_AUTHORIZED  the requester may not subscribe to the filter */
   subscribes(filter: string): void {
     this.demand(() => {
@@ -68,7 +82,7 @@ export class Requester extends Principal {
    */
   managesUser(user: string | null): void {
     const isOwn = user !== null && user === this.user
-    this.demand(() => (isOwn ? this.#refusalToStay() : this.refusalOf('manage', '#')))
+    this.demand(() => (isOwn ? this.#refusalToStay() : this.refusalOf('administer', '#')))
   }
 
   /**

@@ -1,5 +1,14 @@
 import { type CheckedPage, type NewUser, permissionsIn, type TokenInfo, type UserInfo } from '@gomq/api'
-import { ANONYMOUS, isOidcSecret, type Role, type Token, type User, type UserChange, type Users } from '@gomq/engine'
+import {
+  ANONYMOUS,
+  isOidcSecret,
+  lockedOut,
+  type Role,
+  type Token,
+  type User,
+  type UserChange,
+  type Users,
+} from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
 import type { Authentication } from '../../clients/authentication.js'
@@ -9,7 +18,7 @@ import type { Caller, Handlers } from './handler.js'
 import { answerPage, nameOf, sortedAbove } from './listing-page.js'
 import { countAccessChange } from './plans/access-plan.js'
 import { carryOut } from './plans/effect.js'
-import type { Requester } from './requester.js'
+import { anonymousChange, type Requester } from './requester.js'
 import { storedAnswer } from './stored-change.js'
 
 const NO_PERMISSIONS = { publish: [], subscribe: [], administer: [] }
@@ -27,9 +36,15 @@ export function userHandlers(
   authentication: Authentication | undefined,
   sqsSecret: string | undefined,
 ): Pick<Handlers, UserOperation> {
+  /** Comes right before each change, because permissions can change during a request, and a first user can come. */
+  const checkChanger = (requester: Requester): void => {
+    requester.askAgain()
+    const users = usersOf(broker)
+    if (users.get(requester.user ?? ANONYMOUS.name)?.secret === ANONYMOUS.secret) throw anonymousChange()
+  }
   /** The engine refuses a change of a user, role or token that does not exist. */
   const change = async (requester: Requester, wanted: UserChange): Promise<void> => {
-    requester.askAgain()
+    checkChanger(requester)
     await broker.command(({ users }, nowMs) => users.change(wanted, nowMs, requester.user))
   }
   const plan = (wanted: UserChange, isDry: boolean | undefined) =>
@@ -43,7 +58,7 @@ export function userHandlers(
     carryOut(isDry, {
       effect: await plan(wanted, isDry),
       commit: (answerWith) => {
-        requester.askAgain()
+        checkChanger(requester)
         return storedAnswer(broker, memory, answerWith(role), ({ users }, nowMs, reply) =>
           users.change(wanted, nowMs, requester.user, reply),
         )
@@ -58,7 +73,7 @@ export function userHandlers(
       ...permissionsOf(usersOf(broker), requester, topic),
       mayMonitor: requester.isMonitor,
     }),
-    listUsers: list((requester) => usersFor(usersOf(broker), requester, broker.nowMs()), nameOf),
+    listUsers: list((requester) => usersFor(broker, requester), nameOf),
     listAnonymousClients: list(() => broker.listing.anonymousClients(), remoteOf),
     listRoles: list((requester) => rolesFor(usersOf(broker), requester), nameOf),
     listTokens: list((requester) => tokensFor(usersOf(broker), requester), cursorOfToken),
@@ -78,13 +93,13 @@ export function userHandlers(
         roles: fields.roles ?? [],
       }
       await change(requester, { kind: 'addUser', user, keepsAnonymous: fields.keepAnonymous === true })
-      return { ...userJson(user, broker.nowMs()), ...made }
+      return { ...userJson(user, broker), ...made }
     },
 
     changeUser: async (fields, { requester }) => {
       const { name, roles } = fields
       const changes = { ...permissionsIn(fields), ...(roles && { roles }) }
-      if (Object.keys(changes).length > 0) requester.manages('#')
+      if (Object.keys(changes).length > 0) requester.administers()
       else requester.managesUser(name)
       if (fields.login === 'certificate' && !requester.isAdministrator)
         throw new GomqError(
@@ -92,6 +107,7 @@ export function userHandlers(
           'without a certificate with your name you could not log in any more; ask an administrator for that login',
         )
       const hasLogin = fields.login !== undefined || fields.password !== undefined
+      if (hasLogin) checkUnlocked(usersOf(broker), name)
       const { secret, made } = hasLogin ? await newSecret(fields, authentication) : {}
       const wanted: UserChange = {
         kind: 'changeUser',
@@ -103,7 +119,7 @@ export function userHandlers(
         effect: await plan(wanted, fields.dryRun),
         commit: async (answerWith) => {
           await change(requester, wanted)
-          return answerWith({ ...userJson(usersOf(broker).get(name)!, broker.nowMs()), ...made })
+          return answerWith({ ...userJson(usersOf(broker).get(name)!, broker), ...made })
         },
       })
     },
@@ -116,7 +132,7 @@ export function userHandlers(
         effect: [...(await plan(wanted, dryRun)), ...(await countUnread(broker, requester, sessions))],
         commit: async (answerWith) => {
           await change(requester, wanted)
-          return answerWith(userJson(user!, broker.nowMs()))
+          return answerWith(userJson(user!, broker))
         },
       })
     },
@@ -133,6 +149,7 @@ export function userHandlers(
     addToken: async ({ name, lifetimeMs, user: named, sqs }, { requester }) => {
       const user = named ?? requester.user
       requester.managesUser(user ?? null)
+      checkUnlocked(usersOf(broker), user ?? '')
       const expiresAtMs = lifetimeMs == null ? null : broker.nowMs() + lifetimeMs
       const token = generatedToken()
       const added: Token = { user: user ?? '', name, secret: secretOfToken(token), expiresAtMs }
@@ -162,6 +179,12 @@ async function accessKeyIdOf(token: string, secret: string | undefined): Promise
   return new AccessKeys(secret).idOf(token)
 }
 
+/** A new password or token of a locked user would not work. @throws GomqError INVALID_ARGUMENT */
+function checkUnlocked(users: Users, name: string): void {
+  if (users.isLocked(name))
+    throw new GomqError('INVALID_ARGUMENT', `${lockedOut(name).message}, or remove the user and add it again`)
+}
+
 /** @throws GomqError UNAVAILABLE  the broker has not loaded its state yet */
 function usersOf(broker: Broker): Users {
   const { users } = broker
@@ -171,7 +194,10 @@ function usersOf(broker: Broker): Users {
 
 function permissionsOf(users: Users, requester: Requester, topic: string | undefined) {
   if (topic !== undefined)
-    return { mayPublish: requester.mayPublish(topic), mayAdminister: requester.mayManage([topic]) }
+    return {
+      mayPublish: requester.mayPublish(topic),
+      mayAdminister: topic === '#' ? requester.isAdministrator : requester.mayManage([topic]),
+    }
   const user = users.get(requester.user ?? 'anonymous')
   const may = (permission: 'publish' | 'administer') => user === undefined || hasAny(users, user, permission)
   return { mayPublish: may('publish'), mayAdminister: may('administer') }
@@ -182,11 +208,12 @@ function hasAny(users: Users, user: User, permission: 'publish' | 'administer'):
   return user[permission].length > 0 || user.roles.some((role) => users.role(role)?.[permission].length)
 }
 
-function* usersFor(users: Users, requester: Requester, nowMs: number) {
+function* usersFor(broker: Broker, requester: Requester) {
+  const users = usersOf(broker)
   const mayChange = requester.isAdministrator
   for (const user of users.values())
     if (mayChange || user.name === requester.user)
-      yield { ...userJson(user, nowMs), mayChange, isManager: hasAny(users, user, 'administer') }
+      yield { ...userJson(user, broker), mayChange, isManager: hasAny(users, user, 'administer') }
 }
 
 function* rolesFor(users: Users, requester: Requester) {
@@ -203,9 +230,20 @@ const remoteOf = ({ remote }: { readonly remote: string }): string => remote
 const cursorOfToken = ({ user, name }: { readonly user: string; readonly name: string }): string => `${user}/${name}`
 
 /** A user without its password hash. */
-function userJson({ name, secret, roles, publish, subscribe, administer, deny, old }: User, nowMs: number): UserInfo {
-  const until = old !== undefined && nowMs < old.untilMs ? { oldPasswordUntil: old.untilMs } : {}
-  return { name, login: loginOf(secret), roles, publish, subscribe, administer, ...(deny && { deny }), ...until }
+function userJson({ name, secret, roles, publish, subscribe, administer, deny, old }: User, broker: Broker): UserInfo {
+  const until = old !== undefined && broker.nowMs() < old.untilMs ? { oldPasswordUntil: old.untilMs } : {}
+  const locked = usersOf(broker).isLocked(name) && { isLocked: true }
+  return {
+    name,
+    login: loginOf(secret),
+    ...locked,
+    roles,
+    publish,
+    subscribe,
+    administer,
+    ...(deny && { deny }),
+    ...until,
+  }
 }
 
 function loginOf(secret: string | null): UserInfo['login'] {

@@ -5,7 +5,6 @@ import { clearInterval, setInterval } from '@gomq/protocol/node'
 import type { Broker } from '../../broker.js'
 import type { BrokerLog } from '../../broker-log.js'
 import type { Authentication } from '../../clients/authentication.js'
-import { leftUsersText } from './left-users.js'
 import { isPassword } from './secrets.js'
 import { administratorsIn, type DeclaredUser, readUsersFile, type UsersFile } from './users-file.js'
 
@@ -13,6 +12,7 @@ import { administratorsIn, type DeclaredUser, readUsersFile, type UsersFile } fr
 const CHECK_INTERVAL_MS = 250
 
 const NAMES_PER_RECORD = 1_000
+const LOGGED_NAMES_MAX = 20
 
 /** Options and dependencies of declared users. */
 export interface DeclaredUsersOptions {
@@ -24,8 +24,8 @@ export interface DeclaredUsersOptions {
 
 /**
  * Users and roles that a file declares. A broker creates or changes them as the file says when it begins to lead, and
- * when it reads the file again as the leader. Users and roles that are not in the file stay. The log notes
- * which users the file has, so that one who is deleted from it can be told from one who was added by a command.
+ * when it reads the file again as the leader. The log notes which users the file has. A user who is deleted from it is
+ * locked until the file has it again. Other users, and all roles, stay as they are.
  */
 export class DeclaredUsers {
   readonly #options: DeclaredUsersOptions
@@ -33,12 +33,15 @@ export class DeclaredUsers {
   /** The epoch in which the file was last applied. */
   #saidIn: number | undefined
   #isSaying = false
+  /** The last epoch for which the timer has read the file. */
+  #readIn: number | undefined
+  #isReading = false
   readonly #timer: NodeJS.Timeout
 
   private constructor(options: DeclaredUsersOptions, declaration: UsersFile) {
     this.#options = options
     this.#declaration = declaration
-    this.#timer = setInterval(() => void this.#say().catch((error) => this.#report(error)), CHECK_INTERVAL_MS).unref()
+    this.#timer = setInterval(() => void this.#check().catch((error) => this.#report(error)), CHECK_INTERVAL_MS).unref()
   }
 
   /**
@@ -89,6 +92,22 @@ export class DeclaredUsers {
     clearInterval(this.#timer)
   }
 
+  /** A new leader reads the file again. What it read as a follower would undo the locks of the leader before it. */
+  async #check(): Promise<void> {
+    const { broker, file } = this.#options
+    const { epoch } = broker.cluster
+    if (this.#isReading || broker.state !== 'serving' || this.#saidIn === epoch) return
+    if (this.#readIn !== epoch) {
+      const before = this.#declaration
+      this.#readIn = epoch
+      this.#isReading = true
+      const read = await readUsersFile(file).catch((error) => this.#report(error, 'it is applied as it was last read'))
+      this.#isReading = false
+      if (read && this.#declaration === before) this.#declaration = read
+    }
+    await this.#say()
+  }
+
   /** Logs why the file could not be applied. Retriable errors are not logged, because the broker tries again. */
   #report(error: Error, effect = 'changes before the error stay, and the rest were not made'): void {
     if (error instanceof GomqError && error.retriable) return
@@ -104,6 +123,15 @@ export class DeclaredUsers {
     const declaration = this.#declaration
     try {
       const applied = this.#withoutOidcUsers(declaration)
+      const names = new Set(applied.users.map(({ name }) => name))
+      // Locking comes first, so that no mistake in the file prevents it. Unlocking waits for the new passwords.
+      const deleted = broker.users!.declared().filter((name) => !names.has(name))
+      await this.#note(deleted, false)
+      if (deleted.length > 0)
+        log.info(
+          { count: deleted.length, users: deleted.slice(0, LOGGED_NAMES_MAX) },
+          'users who were deleted from --users-file are locked',
+        )
       let count = 0
       for await (const change of this.#changes(applied)) {
         await broker
@@ -113,16 +141,14 @@ export class DeclaredUsers {
           })
         count++
       }
-      await this.#noteNames(applied)
+      await this.#note([...names.difference(new Set(broker.users!.declared()))], true)
       this.#saidIn = epoch
-      const left = broker.users!.declared(false)
       const otherUsers = broker.users!.count - applied.users.length
       const outcome =
         otherUsers === 0
           ? 'users and roles are as --users-file says'
           : '--users-file is applied, and other users exist too'
       if (count > 0) log.info({ changes: count, otherUsers }, outcome)
-      if (left.length > 0) log.warn({}, leftUsersText(left))
     } catch (error) {
       // No other retry in this epoch: it would fail in the same way, and hashing passwords is slow.
       if (!(error instanceof GomqError && error.retriable)) this.#saidIn = epoch
@@ -147,15 +173,11 @@ export class DeclaredUsers {
     return { roles, users: users.filter((user) => !isTaken(user)) }
   }
 
-  async #noteNames({ users }: UsersFile): Promise<void> {
-    const { broker } = this.#options
-    const noted = new Set(broker.users!.declared(true))
-    const added = users.map(({ name }) => name).filter((name) => !noted.delete(name))
-    for (const [isInFile, all] of [[true, added] as const, [false, [...noted]] as const])
-      for (let at = 0; at < all.length; at += NAMES_PER_RECORD) {
-        const change = { kind: 'usersFile', names: all.slice(at, at + NAMES_PER_RECORD), isInFile } as const
-        await broker.command(({ users }, nowMs) => users.change(change, nowMs))
-      }
+  async #note(names: readonly string[], isInFile: boolean): Promise<void> {
+    for (let at = 0; at < names.length; at += NAMES_PER_RECORD) {
+      const change = { kind: 'usersFile', names: names.slice(at, at + NAMES_PER_RECORD), isInFile } as const
+      await this.#options.broker.command(({ users }, nowMs) => users.change(change, nowMs))
+    }
   }
 
   /**
@@ -180,7 +202,7 @@ export class DeclaredUsers {
         )
       const secret = isKept ? before.secret : password == null ? null : await authentication.secretOf(password)
       const wanted: User = { ...fields, secret }
-      if (before === undefined) yield { kind: 'addUser', user: wanted }
+      if (before === undefined) yield { kind: 'addUser', user: wanted, isInFile: true }
       else if (!isSame(before, wanted)) yield { kind: 'changeUser', name: user.name, fields: wanted }
     }
   }

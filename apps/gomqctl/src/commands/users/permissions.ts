@@ -26,7 +26,7 @@ export function withPermissionOptions(command: Command): Command {
     )
     .addOption(filters('subscribe', 'topics that it may read'))
     .addOption(filters('administer', 'topics that it may remove and set policies for'))
-    .addOption(filters('deny', 'topics that it may neither publish to nor read, whatever else allows it'))
+    .addOption(filters('deny', 'topics that it may not publish to, read or administer, whatever else allows it'))
 }
 
 /** An option that may be repeated, also after its `--no-` option. */

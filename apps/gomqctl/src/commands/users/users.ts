@@ -57,7 +57,7 @@ GOMQ_USERNAME and GOMQ_PASSWORD_FILE.
     permissionRemark: 'only administrators see other users',
     columns: [
       ['USER', ({ name }) => name],
-      ['LOGIN', ({ login }) => login],
+      ['LOGIN', ({ login, isLocked }) => (isLocked ? 'locked' : login)],
       ['ROLES', ({ roles }) => roles],
       ...PERMISSION_COLUMNS,
     ],

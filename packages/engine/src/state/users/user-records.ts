@@ -12,7 +12,7 @@ export type UserRecord =
   | { readonly kind: 'role'; readonly role: Role }
   | { readonly kind: 'removeRole'; readonly name: string }
   | { readonly kind: 'token'; readonly token: Token }
-  /** These users are in the users file, or were deleted from it. Older versions skip it. */
+  /** These users are in the users file, or were deleted from it and are locked. Older versions skip it. */
   | { readonly kind: 'usersFile'; readonly names: readonly string[]; readonly isInFile: boolean }
 
 /** The on-disk format of each {@link UserRecord}. */

@@ -8,8 +8,8 @@ export interface Permissions {
    */
   readonly administer: readonly string[]
   /**
-   * Topics that the user may neither publish to nor read, whatever other permissions allow. Missing: none. `%c` cannot
-   * be used here.
+   * Topics that the user may not publish to, read or administer, whatever other permissions allow. Missing: none.
+   * `%c` cannot be used here.
    */
   readonly deny?: readonly string[]
 }

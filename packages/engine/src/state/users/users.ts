@@ -97,14 +97,24 @@ export class Users implements Feature {
     return this.#users.get(name)?.value
   }
 
-  /** Whether clients without a user name are accepted: see {@link ANONYMOUS}. */
-  get admitsAnonymous(): boolean {
-    return this.get(ANONYMOUS.name)?.secret === ANONYMOUS.secret
+  /** Whether the user was deleted from the users file. It keeps its tokens and sessions, but cannot use them. */
+  isLocked(name: string): boolean {
+    return this.#isInFile.get(name) === false
   }
 
-  /** The users that a users file has declared, and that it still has (true) or no longer has (false). */
-  declared(isInFile: boolean): string[] {
-    return [...this.#isInFile.keys()].filter((name) => this.#isInFile.get(name) === isInFile)
+  /** The user, unless it {@link isLocked is locked}. */
+  unlocked(name: string): User | undefined {
+    return this.isLocked(name) ? undefined : this.get(name)
+  }
+
+  /** Whether clients without a user name are accepted: see {@link ANONYMOUS}. */
+  get admitsAnonymous(): boolean {
+    return this.unlocked(ANONYMOUS.name)?.secret === ANONYMOUS.secret
+  }
+
+  /** The names of the users that the users file had when it was last applied. */
+  declared(): string[] {
+    return [...this.#isInFile.keys()].filter((name) => this.#isInFile.get(name))
   }
 
   role(name: string): Role | undefined {
@@ -167,10 +177,11 @@ export class Users implements Feature {
     return this.#firstLevels.has('%u') && this.#users.has(level)
   }
 
-  /** Whether there is a user with a password who may administer everything. */
+  /** Whether there is a user with a password who may administer everything, and is not locked. */
   get hasAdministrator(): boolean {
     for (const user of this.values())
-      if (hasPassword(user) && this.permissionsOf(user).administer.includes('#')) return true
+      if (hasPassword(user) && !this.isLocked(user.name) && this.permissionsOf(user).administer.includes('#'))
+        return true
     return false
   }
 
@@ -180,6 +191,7 @@ export class Users implements Feature {
     else if (record.kind === 'token') this.#putToken(record.token, offset)
     else if (record.kind === 'usersFile') {
       for (const name of record.names) if (this.#users.has(name)) this.#isInFile.set(name, record.isInFile)
+      this.#version++
     } else if (record.kind === 'removeRole') {
       if (this.#remove(this.#roles, record.name, offset)) this.#rolesVersion++
     } else if (record.kind === 'removeUser') {
@@ -208,6 +220,7 @@ export class Users implements Feature {
     const copy = new Users()
     for (const [name, entry] of this.#users) copy.#users.set(name, entry)
     for (const [name, entry] of this.#roles) copy.#roles.set(name, entry)
+    for (const [name, isInFile] of this.#isInFile) copy.#isInFile.set(name, isInFile)
     for (const [key, entry] of this.#tokens) copy.#tokens.set(key, entry)
     for (const [secret, token] of this.#tokensBySecret) copy.#tokensBySecret.set(secret, token)
     for (const [name, offset] of this.#secretChangedAt) copy.#secretChangedAt.set(name, offset)

@@ -4,7 +4,7 @@ import { decodeUtf8, GomqError, type PlainCredentials } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
 import type { Authentication, Claim } from '../../../clients/authentication.js'
-import { Requester } from '../../operations/requester.js'
+import { anonymousChange, Requester } from '../../operations/requester.js'
 import { originOf } from '../../origin/client-origin.js'
 import { clientAddressOf, clientRemoteOf, isOnThisMachine, type RequestClients } from './forwarded-identity.js'
 import { letIn, noteUser } from './requester.js'
@@ -69,11 +69,7 @@ export async function admit(
   const recheck = claim.token === undefined ? undefined : () => authentication?.identify(users, claim)
   const requester = new Requester(authorizer, identity, recheck)
   noteUser(request, requester)
-  if (identity === NOBODY && BEYOND_TOKENS.has(permission))
-    throw new GomqError(
-      'AUTH_FAILED',
-      'only users may change users, roles and passwords; send a user name and its password',
-    )
+  if (identity === NOBODY && BEYOND_TOKENS.has(permission)) throw anonymousChange()
   if (claim.token !== undefined && BEYOND_TOKENS.has(permission))
     throw new GomqError(
       'NOT_AUTHORIZED',
@@ -85,7 +81,7 @@ export async function admit(
       'a certificate is not enough for a password or a token of your own; send your password, or ask an administrator',
     )
   if (permission === 'monitor') requester.monitors()
-  if (OF_ADMINISTRATORS.has(permission)) requester.manages('#')
+  if (OF_ADMINISTRATORS.has(permission)) requester.administers()
   letIn(request, requester)
 }
 

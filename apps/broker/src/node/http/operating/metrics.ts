@@ -211,7 +211,6 @@ export interface Measures {
   readonly logBytes?: number
   /** When the broker's certificate expires; undefined: it has none. */
   readonly certificateEndMs?: number | undefined
-  readonly leftUsers?: number | undefined
   /** The groups that get their own metrics; undefined: the broker does not lead. */
   readonly groups?: readonly MeasuredGroup[] | undefined
   readonly groupsUnlisted?: number | undefined
@@ -298,11 +297,6 @@ export const MEASURED_METRICS: readonly LabelledMetric<Measures>[] = [
     name: 'gomq_groups_unlisted',
     help: 'Groups without metrics of their own, because there are too many.',
     valuesOf: ({ groupsUnlisted }) => groupsUnlisted,
-  },
-  {
-    name: 'gomq_users_left',
-    help: 'Users who were deleted from the users file, and can still log in.',
-    valuesOf: ({ leftUsers }) => leftUsers,
   },
   {
     name: 'gomq_certificate_expiry_timestamp_seconds',

@@ -206,7 +206,7 @@ export class SqsQueues implements QueuePort {
   /** A user who may only add jobs sees the queue too, because SDKs look for its URL before they send. */
   #visibleSettings(group: string): GroupSettings | undefined {
     const [settings, { requester }] = [this.#broker.listing.settingsOf(group), this.#caller]
-    if (settings === undefined) return undefined
+    if (settings === undefined || requester.isDenied(group)) return undefined
     return requester.mayPublish(jobTopicOf(group, {})) || maySeeGroup(requester, settings.filters)
       ? settings
       : undefined

@@ -147,7 +147,6 @@ export class AlertMonitor {
       cluster,
       archiveError: archive?.progress.error,
       certificateEndMs: this.#certificates?.endMs,
-      leftUsers: this.#broker.users?.declared(false) ?? [],
       publishes: { all: recent('all', seconds?.count), slow: recent('slow', seconds?.countAbove(SLOW_SEC)) },
       expired: this.#losses.of('expired', stats.expiredSubscriptions ?? 0, nowMs),
       droppedEarly: this.#losses.of('dropped', stats.jobsDroppedEarly ?? 0, nowMs),

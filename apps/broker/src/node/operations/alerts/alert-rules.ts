@@ -3,7 +3,6 @@ import type { ClusterStatus, Outage } from '@gomq/cluster'
 import type { JobsView } from '@gomq/engine'
 import { isOfQueue, isUnplannedWait } from '@gomq/protocol'
 import type { Stats } from '../../../measuring/stats.js'
-import { leftUsersText } from '../../users/left-users.js'
 import { BEHIND_SEC, type SubscriptionWait } from '../clients/subscription-waits.js'
 import type { MeasuredGroup } from '../groups/measured-group.js'
 import { unhandledJobs } from '../waits/unhandled-jobs.js'
@@ -29,8 +28,6 @@ export interface BrokerFacts {
   readonly logFault?: string | undefined
   readonly archiveError: string | undefined
   readonly certificateEndMs: number | undefined
-  /** Users who were deleted from the users file, and still exist. */
-  readonly leftUsers: readonly string[]
   /** Of the last minutes: all batches that were published, and those that took over half a second. */
   readonly publishes: { readonly all: number; readonly slow: number }
   /** Durable subscriptions that have expired with messages within the last hour. */
@@ -195,12 +192,6 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     textOf: ({ certificateEndMs: endMs = Number.POSITIVE_INFINITY, nowMs }) =>
       endMs - nowMs < 7 * DAY_MS &&
       `the certificate of the broker ${endMs > nowMs ? `expires in ${spanText(endMs - nowMs)}` : 'has expired'}`,
-  },
-  {
-    kind: 'usersLeft',
-    alert: 'GomqUsersLeft',
-    subject: 'broker',
-    textOf: ({ leftUsers }) => leftUsers.length > 0 && leftUsersText(leftUsers),
   },
   {
     kind: 'scrubOverdue',

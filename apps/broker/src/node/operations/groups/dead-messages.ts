@@ -39,7 +39,7 @@ export class DeadLetters {
     const isShown =
       letter.topic !== null &&
       maySeeMessage(this.#requester, letter.topic) &&
-      (this.#requester.mayManage([letter.topic]) || !this.#requester.isDeniedLetter(stored!, at))
+      !this.#requester.isDeniedLetter(stored!, at)
     return {
       offset,
       letterOffset,

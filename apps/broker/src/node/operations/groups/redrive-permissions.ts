@@ -17,7 +17,7 @@ export async function checkRedrivePermissions(
   const policy = redrivePolicyOf(group, labels)
   if (policy === undefined) return
   const target = groupOfQueue(policy.target)
-  if (!requester.isAdministrator) {
+  if (!requester.isAdministrator || requester.isDenied(target)) {
     requester.reads(group)
     requester.publishes(jobTopicOf(target, {}))
   }

@@ -32,7 +32,7 @@ export function diskUsage(broker: Broker, censuses: Censuses): Handlers['getDisk
 
 /** Yields often, so that the caller can let other work run. */
 function* largestShares(census: Census, top: number, requester: Requester) {
-  const { isAdministrator } = requester
+  const isVisible = requester.topicTest()
   const sums = new Map<Keeper, Share & { topicBytes: number }>()
   const byPrefix = new PrefixSums()
   const [keepers, topics, prefixes]: [Share[], Share[], Share[]] = [[], [], []]
@@ -40,7 +40,7 @@ function* largestShares(census: Census, top: number, requester: Requester) {
   for (const [stored, { shares }] of census.topics) {
     if (++step % 64 === 0) yield
     const topic = publishedTopicOf(stored)
-    if (!isAdministrator && !requester.maySee(topic)) continue
+    if (!isVisible(topic)) continue
     for (const { keeper, bytes } of shares) {
       total += bytes
       const share = { keeper, topic, topics: 1, bytes }

@@ -27,7 +27,7 @@ export function* withNumbers(
   under: string,
   { broker, census, requester }: { readonly broker: Broker; readonly census: Census; readonly requester: Requester },
 ): Generator<void, TopicLevel[]> {
-  const { isAdministrator } = requester
+  const isVisible = requester.topicTest()
   const none = (): Sums => ({
     topics: 0,
     messages: 0,
@@ -50,7 +50,7 @@ export function* withNumbers(
     if (!topic.startsWith(under)) continue
     const end = topic.indexOf('/', under.length)
     const sums = byName.get(topic.slice(under.length, end < 0 ? undefined : end))?.[end < 0 ? 'own' : 'below']
-    if (sums === undefined || !(isAdministrator || requester.maySee(topic))) continue
+    if (sums === undefined || !isVisible(topic)) continue
     for (const { bytes } of counted.shares) sums.bytes += bytes
     if (topic !== stored) continue
     addTopic(sums, counted)

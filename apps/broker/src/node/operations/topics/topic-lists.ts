@@ -6,7 +6,6 @@ import type { Handlers } from '../handler.js'
 import { answerPage, nameOf, onlyIf, SmallestNames, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import { type FoundNames, PagedNames } from '../paged-names.js'
-import type { Requester } from '../requester.js'
 import { LiveTopicView } from './live-topic-view.js'
 import { withRetained } from './retained-values.js'
 import { type Census, type Censuses, publishedTopicOf } from './topic-census.js'
@@ -60,7 +59,7 @@ export function topicListHandlers(
     listTopics: ({ contains = '', after, limit }, { requester, hold }) =>
       answerPage(limit, hold, cursorOfTopic, async () => {
         const part = contains.toLowerCase()
-        const isVisible = visibleTo(requester)
+        const isVisible = requester.topicTest()
         const topics = await paged.page(after, limit, (topic) => isVisible(topic) && topic.toLowerCase().includes(part))
         return topics.map((topic) => ({ topic, retainedOffset: broker.listing.retainedOffsetOf(topic) ?? null }))
       }),
@@ -83,7 +82,7 @@ export function topicListHandlers(
         const search = levelSearch(smallest, under, prefix, order)
         const { names } = await findTopics(broker, census, search)
         const liveTopics = live ? new LiveTopicView(broker, requester) : undefined
-        const topics = [onlyIf(names, visibleTo(requester)), onlyIf(liveTopics?.names() ?? [], search.wants)]
+        const topics = [onlyIf(names, requester.topicTest()), onlyIf(liveTopics?.names() ?? [], search.wants)]
         const found = await smallest.among(
           Iterator.concat(...topics).map((topic) => (topic === undefined ? topic : markedLevel(topic, under, order))),
         )
@@ -103,11 +102,6 @@ export function topicListHandlers(
 }
 
 const cursorOfTopic = ({ topic }: Pick<TopicInfo, 'topic'>): string => topic
-
-function visibleTo(requester: Requester): TopicTest {
-  const { isAdministrator } = requester
-  return (topic) => isAdministrator || requester.maySee(topic)
-}
 
 async function findTopics(
   broker: Broker,

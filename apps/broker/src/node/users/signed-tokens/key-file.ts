@@ -2,7 +2,7 @@ import { createPublicKey, createSecretKey, type KeyObject, type webcrypto } from
 import { readFile } from 'node:fs/promises'
 import { refuse } from '@gomq/api'
 import { checkRole } from '@gomq/engine'
-import { decodeFileText, errorMessage, GomqError, parseJsonFile } from '@gomq/protocol'
+import { decodeFileText, editDistance, errorMessage, GomqError, parseJsonFile, shown } from '@gomq/protocol'
 import { isObject } from '../users-file.js'
 
 /** The key type and curve that each algorithm needs (RFC 7518, 3.1; RFC 8037, 3.1; RFC 9864). */
@@ -21,7 +21,13 @@ const NAMESPACE = /^[\w.-]{0,32}$/
 const SECRET_BYTES_MIN = 32
 const MODULUS_BITS_MIN = 2048
 
-/** Other unknown fields are ignored (RFC 7517, 4). These would be taken for checks or limits. */
+/** The claim `aud` of every token. Keeps a token for another service from logging in (RFC 8725, 3.9). */
+export const AUDIENCE = 'gomq'
+
+/** The fields that GoMQ adds to a JWK. */
+const OWN_FIELDS = ['role', 'issuer', 'namespace', 'audience']
+
+/** These would be taken for checks or limits. */
 const MISLEADING_FIELDS = ['aud', 'sub', 'exp', 'roles', 'publish', 'subscribe', 'deny']
 
 /** A set of keys, or a secret, in place of the name of a file. */
@@ -84,12 +90,12 @@ function isForVerifying({ use = 'sig', key_ops: operations = ['verify'] }: Reado
 }
 
 function keyOf(jwk: Readonly<Record<string, unknown>>): TokenKey {
-  const { kid, role, issuer, namespace, kty, crv } = jwk
+  const { kid, role, issuer, namespace, audience = AUDIENCE, kty, crv } = jwk
   // Some providers name no algorithm. Each key type has only one here.
   const alg = jwk['alg'] ?? [...ALGORITHMS].find(([, needs]) => needs.kty === kty)?.[0]
-  if ('iss' in jwk) refuse('"iss" has no effect in a key; name the field "issuer"')
-  const misleading = MISLEADING_FIELDS.find((field) => field in jwk)
-  if (misleading) refuse(`"${misleading}" has no effect in a key; remove it, and limit tokens by their role`)
+  for (const field of Object.keys(jwk)) if (!OWN_FIELDS.includes(field)) checkForeignField(field)
+  if (audience !== AUDIENCE)
+    refuse(`its "audience" cannot be chosen; remove it, and sign the tokens with aud: '${AUDIENCE}'`)
   if (kid !== undefined && typeof kid !== 'string') return refuse('its "kid" is not text; put it in quotes')
   if (typeof role !== 'string')
     return refuse('it has no "role"; name the role that its tokens get, as in "role": "page"')
@@ -111,6 +117,16 @@ function keyOf(jwk: Readonly<Record<string, unknown>>): TokenKey {
     namespace,
     key: kty === 'oct' ? secretOf(jwk['k']) : publicKeyOf(jwk),
   }
+}
+
+/** An unknown field is ignored (RFC 7517, 4), unless its author seems to expect a check from it. */
+function checkForeignField(field: string): void {
+  const letters = field.toLowerCase().replace(/[^a-z]/g, '')
+  if (MISLEADING_FIELDS.includes(letters))
+    refuse(`${shown(field)} has no effect in a key; remove it, and limit tokens by their role`)
+  const meant =
+    letters === 'iss' ? 'issuer' : OWN_FIELDS.find((own) => letters.startsWith(own) || editDistance(letters, own) <= 1)
+  if (meant !== undefined) refuse(`${shown(field)} has no effect in a key; name the field "${meant}"`)
 }
 
 function secretOf(text: unknown): KeyObject {

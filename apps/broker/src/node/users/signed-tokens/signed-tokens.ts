@@ -7,10 +7,8 @@ import { JOSEAlgNotAllowed, JWSSignatureVerificationFailed, JWTClaimValidationFa
 import { jwtVerify } from 'jose/jwt/verify'
 import type { BrokerLog } from '../../../broker-log.js'
 import type { SignedLogin, TokenFault, TokenVerifier } from '../../../clients/signed-logins.js'
-import { readKeyFile, type TokenKey } from './key-file.js'
+import { AUDIENCE, readKeyFile, type TokenKey } from './key-file.js'
 
-/** Keeps a token for another service from logging in (RFC 8725, 3.9). */
-const AUDIENCE = 'gomq'
 /** A token cannot be revoked. The limit also catches an `exp` in milliseconds. */
 const LIFETIME_SEC_MAX: number = 24 * 60 * 60
 /** How far the signer's clock may be ahead. */

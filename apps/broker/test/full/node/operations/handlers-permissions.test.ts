@@ -28,6 +28,7 @@ const USERS = {
   team: { publish: ['orders/#', 'reports/#'], subscribe: ['orders/#'], administer: ['orders/#'] },
   publisher: { publish: ['orders/#', 'reports/#'] },
   denied: { publish: ['#'], subscribe: ['#'], deny: ['payroll/#'] },
+  barred: { publish: ['#'], subscribe: ['#'], administer: ['#'], deny: ['orders/#', 'reports/#'] },
 }
 type User = keyof typeof USERS
 

@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { ANONYMOUS, type UserChange } from '@gomq/engine'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { silentLog } from '../../../../src/broker-log.js'
 import type { Authentication } from '../../../../src/clients/authentication.js'
@@ -62,18 +63,67 @@ test('a file that is read again while the one before is being applied is applied
   await expect.poll(() => broker.users!.role('late')).toBeDefined()
 })
 
-test('the log names a user who was deleted from the file, until the file has that user again', async () => {
-  const directory = await temporaryDirectory()
-  const [file, warn, bob] = [join(directory, 'users.json'), vi.fn(), { name: 'bob', login: 'certificate' }]
-  await writeFile(join(directory, 'ann.txt'), 'correct horse')
-  const broker = await openBroker()
-  const authentication = { secretOf: secretOfGenerated } as unknown as Authentication
-  for (const users of [[bob, ANN], [ANN], [bob, ANN]]) {
-    await writeFile(file, JSON.stringify({ users }))
-    const declared = await DeclaredUsers.start({ file, broker, authentication, log: { ...silentLog, warn } })
-    declared.close()
+describe('a user who is deleted from the file', () => {
+  const BOB = { name: 'bob', login: 'certificate' }
+
+  /** A broker, and a function that applies a file to it and resolves to the names of the locked users. */
+  async function scene() {
+    const directory = await temporaryDirectory()
+    const file = join(directory, 'users.json')
+    await writeFile(join(directory, 'ann.txt'), 'correct horse')
+    const broker = await openBroker()
+    const authentication = { secretOf: secretOfGenerated } as unknown as Authentication
+    const lockedBy = async (...users: object[]) => {
+      await writeFile(file, JSON.stringify({ users }))
+      await DeclaredUsers.start({ file, broker, authentication, log: silentLog }).then(
+        (declared) => declared.close(),
+        (error) => expect(error.message).toContain('"mistake" is new'),
+      )
+      return [...broker.users!.values()].map(({ name }) => name).filter((name) => broker.users!.isLocked(name))
+    }
+    const change = (wanted: UserChange) => broker.command(({ users }, nowMs) => users.change(wanted, nowMs))
+    return { broker, lockedBy, change }
   }
-  expect(warn.mock.calls).toEqual([[{}, expect.stringContaining('gomqctl users remove bob')]])
+
+  test('is locked until the file has it again, even if it is the last administrator', async () => {
+    const { lockedBy } = await scene()
+    expect(await lockedBy(BOB, ANN)).toEqual([])
+    expect(await lockedBy(ANN)).toEqual(['bob'])
+    expect(await lockedBy({ ...BOB, publish: ['a'] })).toEqual(['ann'])
+    expect(await lockedBy(BOB, ANN)).toEqual([])
+  })
+
+  test('is locked although this file, and the one that added it, have a mistake', async () => {
+    const { lockedBy } = await scene()
+    expect(await lockedBy(ANN, BOB, { name: 'mistake' })).toEqual([])
+    expect(await lockedBy(ANN, { name: 'mistake' })).toEqual(['bob'])
+  })
+
+  test('does not count as the administrator who must be left', async () => {
+    const { lockedBy, change } = await scene()
+    await lockedBy(ANN, { ...ANN, name: 'leaver' })
+    await lockedBy(ANN)
+    await expect(change({ kind: 'removeUser', name: 'ann' })).rejects.toThrow('nobody would be left')
+  })
+
+  test('is not locked when a command has removed it and added it again', async () => {
+    const { lockedBy, change } = await scene()
+    await lockedBy(ANN, BOB)
+    await lockedBy(ANN)
+    await change({ kind: 'removeUser', name: 'bob' })
+    await change({ kind: 'addUser', user: { ...ANONYMOUS, name: 'bob', secret: null } })
+    expect(await lockedBy(ANN)).toEqual([])
+  })
+
+  test('may be `anonymous`, and then clients need a login', async () => {
+    const { broker, lockedBy, change } = await scene()
+    await lockedBy(ANN)
+    await change({ kind: 'addUser', user: ANONYMOUS })
+    await lockedBy(ANN, { name: 'anonymous', publish: ['a'] })
+    expect(broker.users!.admitsAnonymous).toBe(true)
+    await lockedBy(ANN)
+    expect(broker.users!.admitsAnonymous).toBe(false)
+  })
 })
 
 describe('the start is refused, and the error names the mistake', () => {

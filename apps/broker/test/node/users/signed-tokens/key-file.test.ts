@@ -29,6 +29,12 @@ test('the file can be read as any editor saves it, and a secret may be in plain 
   }
 })
 
+test("a key may have its provider's own fields, and the audience that every token has", async () => {
+  const fields = ['x5t', 'x5u', 'ext', 'iat', 'nbf', 'status', 'created', 'cloud_instance_name', 'issued_at', 'name']
+  const key = { ...KEY, ...Object.fromEntries(fields.map((field) => [field, 'a'])), audience: 'gomq' }
+  expect(await readKeyFile(await fileWith([key]))).toHaveLength(1)
+})
+
 test('one role may have the same key under two ids, and a file may have no key', async () => {
   expect(await readKeyFile(await fileWith([KEY, { ...KEY, kid: 'a', use: 'sig' }]))).toHaveLength(2)
   expect(await readKeyFile(await fileWith([]))).toEqual([])
@@ -108,6 +114,14 @@ test.for<[unknown, RegExp]>([
     SAME_NAMES,
   ],
   [[{ ...KEY, iss: 'a' }], /"iss" has no effect in a key; name the field "issuer"/],
+  ...['Issuer', 'isuser', 'issuer ', 'issuer_url', 'ISS'].map((field): [unknown, RegExp] => [
+    [{ ...KEY, [field]: 'a' }],
+    /has no effect in a key; name the field "issuer"/,
+  ]),
+  [[{ ...KEY, name_space: 'a' }], /"name_space" has no effect in a key; name the field "namespace"/],
+  [[{ ...KEY, Deny: ['a'] }], /"Deny" has no effect in a key; remove it/],
+  [[{ ...KEY, audience: 'shop' }], /its "audience" cannot be chosen/],
+  [[{ ...KEY, Audiences: ['shop'] }], /"Audiences" has no effect in a key/],
   ...['', ['a'], null].map((issuer): [unknown, RegExp] => [[{ ...KEY, issuer }], /its "issuer" must be the text/]),
   ...['a:b', 'a/b', '+', '%c', 'a'.repeat(33), 7].map((namespace): [unknown, RegExp] => [
     [{ ...KEY, namespace }],
