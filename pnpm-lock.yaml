@@ -14,9 +14,6 @@ importers:
       '@opentelemetry/api':
         specifier: ^1.3.0
         version: 1.10.0
-      etcd3:
-        specifier: ^1.1.2
-        version: 1.1.2
     devDependencies:
       '@biomejs/biome':
         specifier: ^2.6.13
@@ -72,9 +69,6 @@ importers:
       '@gomq/storage':
         specifier: 0.5.1
         version: link:../../packages/storage
-      etcd3:
-        specifier: ^1.1.2
-        version: 1.1.2
     devDependencies:
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -499,6 +493,7 @@ importers:
       '@gomq/protocol':
         specifier: 0.14.0
         version: link:../protocol
+    devDependencies:
       etcd3:
         specifier: ^1.1.2
         version: 1.1.2

@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'rolldown'
 import { minifySync } from 'rolldown/utils'
@@ -57,6 +59,23 @@ function withoutUnused() {
   }
 }
 
+/** etcd3 reads the schema of etcd's API from files beside its own. This puts the parsed schema into the bundle. */
+function etcdSchema() {
+  const reading = /\(0, proto_loader_1\.loadSync\)\(`\$\{__dirname\}(.*?)`/
+  return {
+    name: 'etcd-schema',
+    transform: {
+      filter: { id: /etcd3[\\/]lib[\\/]connection-pool\.js$/ },
+      handler(code, id) {
+        const file = reading.exec(code)?.[1] ?? this.error('this version of etcd3 reads its schema in another way')
+        const { Root } = createRequire(createRequire(id).resolve('@grpc/proto-loader'))('protobufjs')
+        const schema = new Root().loadSync(join(dirname(id), file), { keepCase: true })
+        return code.replace(reading, () => `proto_loader_1.fromJSON(${JSON.stringify(schema)}`)
+      },
+    },
+  }
+}
+
 /** Shortens the local names in AWS's library, which is large, and which few brokers load. */
 function smallS3() {
   const options = { module: true, mangle: { keepNames: { function: true, class: true } } }
@@ -79,8 +98,7 @@ function forBundlers() {
 
 export default defineConfig([
   // Bundles the output of `tsc` into a few files: Node takes longer to find and load 500 files than the broker takes to
-  // recover a long log. All libraries are bundled except etcd3, which reads files from its own directory. Only a broker
-  // in a cluster loads etcd3.
+  // recover a long log. All libraries are bundled, so users install none.
   {
     input: {
       gomq: 'dist/node/main.js',
@@ -92,9 +110,8 @@ export default defineConfig([
       // The cleaner expects the script of its worker thread in its own directory.
       'cleaning-thread': fileURLToPath(new URL('node/cleaning-thread.js', import.meta.resolve('@gomq/storage'))),
     },
-    external: ['etcd3'],
     platform: 'node',
-    plugins: [licences(), buildId(), replacing(forAll), withoutUnused(), lazyBuiltins(), smallS3()],
+    plugins: [licences(), buildId(), replacing(forAll), withoutUnused(), etcdSchema(), lazyBuiltins(), smallS3()],
     output: { dir, format: 'esm', chunkFileNames: '[name].js', comments: { jsdoc: false }, cleanDir: true },
   },
   // `bin/gomq.js` loads this before it starts Node.js again, so it shares no large chunk with the program.

@@ -2,11 +2,13 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { connect } from '@gomq/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { blocksOf, commandsOf, printsOf } from '../../support/installing/doc-blocks.js'
 import { readPage } from '../../support/installing/doc-pages.js'
 import { MANAGERS, type ManagerName, PackageManager } from '../../support/installing/package-manager.js'
 import { addCommand, copyCommand, PackedProject, packAll } from '../../support/installing/packed-project.js'
+import { ClusterProcesses } from '../../support/processes/cluster-processes.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const README = blocksOf(readPage('README.md'))
@@ -90,7 +92,7 @@ function writeEarlierFiles({ directory }: PackedProject): void {
 describe.each(Object.keys(MANAGERS) as ManagerName[])(
   'with %s, and then from the lockfile without the clone',
   (name) => {
-    const { add, node } = MANAGERS[name]
+    const { add, node, lockfile } = MANAGERS[name]
     const command = add.split(' ')[0]!
     const addFiles = addCommand(command)
     let manager: PackageManager
@@ -108,6 +110,15 @@ describe.each(Object.keys(MANAGERS) as ManagerName[])(
       expect([await manager.run(`${node} main.mjs`, checkout)]).toEqual(printsOf(FIRST_PROGRAM))
       await manager.run(`${add} ${nestOf(11)}`, checkout)
       expect(await manager.run(`${node} nest.mjs && ${node} nest.cjs`, checkout)).toBe(NEST_OUTPUT.repeat(2))
+    })
+
+    test('`gomq` brings no other package, and a cluster runs from it', async () => {
+      const project = new PackedProject(directory)
+      await manager.run(INSTALL_GOMQ.replace('npm install', add), project.directory)
+      expect(project.read(lockfile)).not.toMatch(/etcd3|protobufjs|grpc/)
+      await using cluster = await ClusterProcesses.start(await manager.brokerIn(project.directory))
+      await using mq = await connect(cluster.urls)
+      expect(await mq.publish('t', 'x', { qos: 1 })).toMatchObject({ durability: 'replicated' })
     })
 
     test('the single packages replace those of an earlier release, and work together', async () => {

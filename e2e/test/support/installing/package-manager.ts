@@ -5,12 +5,12 @@ import { temporaryDirectory } from '../temporary-directory.js'
 import { finish, PackedProject, PNPM } from './packed-project.js'
 import { registryEnvironment } from './registry.js'
 
-/** For each package manager: its commands to add packages, to install what is locked, and to run Node.js. */
+/** For each package manager: its lockfile, and its commands to add packages, install what is locked and run Node.js. */
 export const MANAGERS = {
-  npm: { add: 'npm install', frozen: 'npm ci', node: 'node' },
-  pnpm: { add: 'pnpm add --allow-build=protobufjs', frozen: 'pnpm install --frozen-lockfile', node: 'node' },
-  'Yarn 1': { add: 'yarn add', frozen: 'yarn install --frozen-lockfile', node: 'node' },
-  'Yarn 4': { add: 'yarn add', frozen: 'yarn install --immutable', node: 'yarn node' },
+  npm: { add: 'npm install', frozen: 'npm ci', node: 'node', lockfile: 'package-lock.json' },
+  pnpm: { add: 'pnpm add', frozen: 'pnpm install --frozen-lockfile', node: 'node', lockfile: 'pnpm-lock.yaml' },
+  'Yarn 1': { add: 'yarn add', frozen: 'yarn install --frozen-lockfile', node: 'node', lockfile: 'yarn.lock' },
+  'Yarn 4': { add: 'yarn add', frozen: 'yarn install --immutable', node: 'yarn node', lockfile: 'yarn.lock' },
 } as const
 
 /** The name of a package manager. */
@@ -59,6 +59,13 @@ export class PackageManager {
     const { code, stdout, stderr } = await finish('sh', ['-c', line], directory, '', this.#env)
     if (code !== 0) throw new Error(`${line} failed:\n${stdout}${stderr}`)
     return stdout
+  }
+
+  /** The broker of the package `gomq` in a project, and the variables with which Yarn 4 reads it from its zip file. */
+  async brokerIn(directory: string): Promise<{ main: string; env: Record<string, string> }> {
+    const found = `JSON.stringify([require.resolve('gomq/package.json'), process.env.NODE_OPTIONS ?? ''])`
+    const [manifest, NODE_OPTIONS] = JSON.parse(await this.run(`${MANAGERS[this.#name].node} -p "${found}"`, directory))
+    return { main: join(manifest, '../apps/broker/bin/gomq.js'), env: { NODE_OPTIONS, NODE_PATH: '' } }
   }
 
   /** Moves what a project commits to a new folder, which is not beside the clone, and installs what is locked. */

@@ -17,7 +17,6 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { temporaryDirectory } from '../temporary-directory.js'
 
 const RELEASES = new URL('../../../releases/', import.meta.url)
-const BROKER = new URL('../../../../apps/broker/package.json', import.meta.url)
 
 /** The file in an archive that says what was stored. */
 export const FACTS = 'everything.json'
@@ -39,10 +38,10 @@ export class Release {
   constructor(version: string) {
     this.version = version
     for (const archive of ['program', 'python']) unpack(version, archive, this.#directory)
-    // The one dependency that cannot be part of a bundle.
+    // The one library that the stored programs lack.
     const modules = join(this.#directory, 'node_modules')
     mkdirSync(modules)
-    const etcd3 = dirname(dirname(createRequire(BROKER).resolve('etcd3')))
+    const etcd3 = dirname(dirname(createRequire(import.meta.resolve('@gomq/cluster')).resolve('etcd3')))
     symlinkSync(realpathSync(etcd3), join(modules, 'etcd3'))
   }
 
