@@ -146,7 +146,10 @@ export class HostedLog {
         if (diskFullError === undefined) this.#cleaning?.handleDiskSpace()
         this.#roles?.leaderRole?.handleDiskSpace(diskFullError, this.#disk.spareBytes, this.#disk.credit)
       },
-      onCheck: () => this.#log.lookAfterFiles(),
+      onCheck: () => {
+        this.#log.lookAfterFiles()
+        this.#cleaning?.reviewPressure()
+      },
     })
     const { log, times } = await openBrokerLog(this.#options, {
       onWritten: () => this.#handleWritten(),
@@ -223,6 +226,7 @@ export class HostedLog {
       onDamage: (damage) => this.#health.handleDamage(damage),
       isDiskLow: () => this.#disk.diskFullError !== undefined,
       spareBytes: () => this.#disk.spareBytes,
+      transientPressure: () => this.#disk.transientPressure,
       moveOn: async () =>
         this.#roles.isServing ? this.#command(({ policies }, nowMs) => policies.moveOn(nowMs)) : undefined,
     })
@@ -350,6 +354,7 @@ export class HostedLog {
   #makeLeaderRole(epoch: Epoch, state: CommittedState): LeaderRole {
     const events = {
       onAppended: (bytes: number) => this.#handleGrown(bytes, 1),
+      disk: this.#disk,
       whenReadable: (from: Offset) => this.#health.whenReadable(from),
       mayAcknowledge: () => this.#replication.mayAcknowledge(),
       onFailure: (error: unknown) => this.#events.onFailure(error instanceof Error ? error : new Error(String(error))),

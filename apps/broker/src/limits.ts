@@ -73,6 +73,18 @@ export const DISK_CLEANER_SHARE: number = 1 / 2
 /** Share of the disk's reserve that the results and the output of all jobs may use. */
 export const DISK_ALLOWANCE_SHARE: number = 1 / 4
 
+/**
+ * Share of the disk's reserve that the results of running jobs must leave free. It is above the cleaner's share, so
+ * that delayed messages and parents go on, and followers with an equal disk stay in sync.
+ */
+export const DISK_RESULTS_LEFT_SHARE: number = 5 / 8
+
+/**
+ * Multiples of the disk's reserve below which the free space presses on QoS 0 messages; see `TransientPressure`. The
+ * lower one leaves time for a cleaning, and is above the space from which publishes are accepted again.
+ */
+export const DISK_TRANSIENT_RESERVES: { readonly tight: number; readonly short: number } = { tight: 2, short: 1.25 }
+
 /** Bytes of results and output that a leader stores beside a full follower, whose free space it does not know. */
 export const FOLLOWER_OVERDRAFT_BYTES_MAX: number = 4 * 1024 * 1024
 

@@ -46,6 +46,7 @@ export interface Commands {
     | 'handleForecast'
     | 'handleScrubbed'
     | 'moveOn'
+    | 'transient'
   >
   /** Erasing single messages, and scrubbing the files of all brokers. */
   readonly erasing: Pick<ErasureCommands, 'erase' | 'scrub'>

@@ -170,6 +170,7 @@ export function createParts(options: EngineOptions, role: LeaderRole): EnginePar
     isRemoved: (topic, batch) => retention.isRemoved(topic, batch),
     qos0KeptMsOf: (topic) => consumerGroups.qos0.keptMsOf(topic),
     missedQos0: (group) => consumerGroups.qos0.missedBy(group),
+    countExpired: (...expired) => consumerGroups.losses.handleExpired(...expired),
     shareUnlogged: (batch, topic) => consumerGroups.handleUnlogged(batch, topic),
     disconnect: (connection, code, message, nowMs) => ends.disconnect(connection, code, message, 'lost', nowMs),
   }
@@ -234,6 +235,8 @@ export function createParts(options: EngineOptions, role: LeaderRole): EnginePar
   const timed = [
     sessions,
     consumerGroups,
+    consumerGroups.waitingResults,
+    consumerGroups.losses,
     failFast,
     delayed,
     producerSweep,

@@ -229,18 +229,21 @@ export function errorCodeFromWire(wire: number): ErrorCode {
 }
 
 /**
- * Tells errors with the same code apart. A broker sends the first three, with `LIMIT_EXCEEDED`.
+ * Tells errors with the same code apart. A broker sends the first three with `LIMIT_EXCEEDED`, and the fourth with
+ * `UNAVAILABLE`.
  *
  * - `JOBS_FULL`: the broker has no memory for more jobs now. They fit when other jobs have ended.
  * - `OUTPUT_LIMIT`: the output of a job is too large, as it would be in each attempt.
  * - `BUSY`: the broker has too many requests or producers now, and has not run the request. Send it again later.
+ * - `RESULT_WAITS`: the disk has no space for a result that an HTTP worker reports. Send the request again later.
  * - `NO_ANSWER`: the address has been silent, or has closed the connection without a word.
  * - `NATIVE_ADDRESS`, `HTTP_ADDRESS`: the message advises giving another address of that kind.
  */
-export type ErrorSubcode = 'JOBS_FULL' | 'OUTPUT_LIMIT' | 'BUSY' | 'NO_ANSWER' | 'NATIVE_ADDRESS' | 'HTTP_ADDRESS'
+export type ErrorSubcode =
+  'JOBS_FULL' | 'OUTPUT_LIMIT' | 'BUSY' | 'RESULT_WAITS' | 'NO_ANSWER' | 'NATIVE_ADDRESS' | 'HTTP_ADDRESS'
 
 /** The subcodes that a broker sends. */
-export const BROKER_SUBCODES: readonly ErrorSubcode[] = ['JOBS_FULL', 'OUTPUT_LIMIT', 'BUSY']
+export const BROKER_SUBCODES: readonly ErrorSubcode[] = ['JOBS_FULL', 'OUTPUT_LIMIT', 'BUSY', 'RESULT_WAITS']
 
 /** The subcode that a broker has sent; undefined: it has sent none, or one that this version does not know. */
 export function knownSubcode(sent: unknown): ErrorSubcode | undefined {

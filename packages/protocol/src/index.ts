@@ -92,6 +92,7 @@ export { decodeRecord, lacksKey, valueStartIn } from './batch/record-reader.js'
 export { checkHeaderCount, recordBytesBound, recordOverheadBytes } from './batch/record-writer.js'
 export { isReplyTopic, replyTopicsIn } from './batch/reply-topics.js'
 export { TextCache } from './batch/text-cache.js'
+export { isTransient, TRANSIENT_TTL_MS } from './batch/transient.js'
 export { BoundedMap } from './bounded-map.js'
 export {
   BROKER_SUBCODES,

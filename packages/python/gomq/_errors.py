@@ -52,7 +52,7 @@ class JobStopped(BaseException):
 
 def refusal(message: str, code: str, subcode: str | None) -> GomqError:
     """The exception for a problem document of the broker."""
-    if code == 'DISK_FULL' or subcode == 'JOBS_FULL':
+    if code == 'DISK_FULL' or subcode in ('JOBS_FULL', 'RESULT_WAITS'):
         return NoRoomError(message, code, subcode)
     if code in ('INVALID_ARGUMENT', 'MESSAGE_TOO_LARGE'):
         return InvalidValueError(message, code)

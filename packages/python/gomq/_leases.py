@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 import time
+from collections import deque
 from collections.abc import Callable
 from dataclasses import replace
 
@@ -24,6 +25,8 @@ SETTLERS = 8
 # A broker with a full disk holds back jobs only when it has seen their results.
 _UNSETTLED_BYTES_MAX = 1024 * 1024
 _LARGE_RESULT_BYTES = 1024
+# The pause between two tries to store a result for which the broker's disk has no space.
+_NO_ROOM_SECONDS = 0.5
 
 
 class Leases:
@@ -45,6 +48,8 @@ class Leases:
         self._settling: list[None] = []
         # By receipt, for the large results that are not stored yet.
         self._result_bytes: dict[str, int] = {}
+        # The outcomes for whose results the broker has had no space. They keep their leases, and no settler.
+        self._waiting: deque[Settlement] = deque()
         self._closed = threading.Event()
         self._slowness = 1
         # By queue, the first job that was done without its result.
@@ -101,6 +106,12 @@ class Leases:
             self._settling.pop()
             self._on_free()
 
+    def settle_waiting(self) -> None:
+        """Runs until `close`. Sends one result after another, and pauses whenever the broker still has no space."""
+        while not self._closed.wait(_NO_ROOM_SECONDS):
+            while self._waiting and self._settle([self._waiting.popleft()]):
+                self._on_free()
+
     def _next_batch(self) -> list[Settlement]:
         with self._next_settler:
             was_full = len(self._unsent) >= self._slots
@@ -130,21 +141,23 @@ class Leases:
             if not answer['ok']:
                 attempt.handle_refusal(answer['code'], answer['detail'])
 
-    def _settle(self, batch: list[Settlement]) -> None:
+    def _settle(self, batch: list[Settlement]) -> bool:
+        """Returns False if a result waits for space."""
         items = (json_object({'receipt': each.attempt.receipt, **each.outcome}, result=each.result) for each in batch)
         body = request_body({}, items=json_list(items))
         try:
             reply = self._transport.request(
-                'POST', 'groups/settle', body, gives_up=self._closed.is_set, may_pass=_may_pass
+                'POST', 'groups/settle', body, gives_up=self._closed.is_set, may_pass=is_crowded
             )
             warn_once(reply.get('warning'))
             answers = reply['items']
         except GomqError as error:
-            if isinstance(error, InvalidValueError) and len(batch) > 1:
+            if isinstance(error, (InvalidValueError, NoRoomError)) and len(batch) > 1:
                 # One result must not keep the others from counting.
-                for settlement in batch:
-                    self._settle([settlement])
-                return
+                return all([self._settle([settlement]) for settlement in batch])
+            if isinstance(error, NoRoomError):
+                self._waiting.extend(batch)
+                return False
             answers = [{'ok': False, 'code': error.code, 'detail': error.message}] * len(batch)
         for settlement, answer in zip(batch, answers, strict=True):
             if answer['ok']:
@@ -153,6 +166,7 @@ class Leases:
             if answer['ok'] or not self._handle_refusal(settlement, answer['code'], answer['detail']):
                 del self._held[settlement.attempt.receipt]
                 self._result_bytes.pop(settlement.attempt.receipt, None)
+        return True
 
     def _report_missing_result(self, settlement: Settlement) -> None:
         attempt, reason = settlement.attempt, settlement.outcome.get('resultError')

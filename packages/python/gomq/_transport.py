@@ -263,7 +263,8 @@ def _answer_in(status: int, text: bytes, address: SplitResult) -> Any:
         code, subcode = 'MESSAGE_TOO_LARGE' if status == 413 else 'PROTOCOL_ERROR', None
         detail = f'{address.netloc} answers with status {status}, and not as a broker does: {text[:100]!r}'
     is_proxy_busy = status == 429 and code == 'PROTOCOL_ERROR'
-    if status == 408 or is_proxy_busy or code == 'OUTCOME_UNKNOWN' or (status >= 500 and code != 'DISK_FULL'):
+    is_disk_full = code == 'DISK_FULL' or subcode == 'RESULT_WAITS'
+    if status == 408 or is_proxy_busy or code == 'OUTCOME_UNKNOWN' or (status >= 500 and not is_disk_full):
         raise ConnectionError(detail)
     # A broker that is too old shows that only in this text.
     if any(f'"{field}" is unknown' in detail for field in ('exactIntegers', 'prefetch', 'settings', 'partial')):

@@ -110,6 +110,7 @@ class Worker:
                 takers = [self._start_thread(self._take_all, index) for index in range(len(self._sources))]
                 for leases in self._leases.values():
                     self._start_thread(leases.extend_all)
+                    self._start_thread(leases.settle_waiting)
                     for _ in range(SETTLERS):
                         self._start_thread(leases.settle_all)
                 self._start_thread(self._watch_suspects)

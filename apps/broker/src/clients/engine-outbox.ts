@@ -4,6 +4,7 @@ import type { Log } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 import { GROUP_LINES } from '../group-lines.js'
 import { CROWDED_OUTPUT_BYTES } from '../limits.js'
+import type { TransientPressure } from '../maintenance/transient-pressure.js'
 import type { ClientMeasures } from '../measuring/client-measures.js'
 import type { JobMeasures } from '../measuring/job-measures.js'
 import { printable } from '../printable.js'
@@ -39,6 +40,13 @@ export interface EngineOutboxParts {
   readonly deadlines: EngineDeadlines
   /** Called after each append to the log. */
   onAppended(bytes: number): void
+  readonly disk?: DiskCapacity | undefined
+}
+
+/** What the engine asks about the disk. */
+export interface DiskCapacity {
+  readonly resultSpaceBytes: number
+  readonly transientPressure: TransientPressure
 }
 
 /** Carries out the requests of the engine: sends, appends, reads, and pauses publishers. */
@@ -89,6 +97,14 @@ export class EngineOutbox implements Outbox {
     unsynced.handleAppended(endOffset, batch.byteLength)
     if (!isControl(batch)) measures.publishTimes.handleAppended(endOffset)
     onAppended(batch.byteLength)
+  }
+
+  resultSpaceBytes(): number {
+    return this.#parts.disk?.resultSpaceBytes ?? Number.POSITIVE_INFINITY
+  }
+
+  isDiskShort(): boolean {
+    return this.#parts.disk?.transientPressure === 'short'
   }
 
   /**
@@ -206,7 +222,7 @@ export class EngineOutbox implements Outbox {
   messagesMissed(group: string, missed: Parameters<NonNullable<Outbox['messagesMissed']>>[1]): void {
     this.#parts.brokerLog.warn(
       { group: printable(group), ...missed },
-      "a retention policy has removed messages that a group had not delivered; add consumers, or use 'gomqctl policy set <filter> --replace --keep-acked 7d', which removes only finished messages",
+      "a retention policy has removed messages that a group had not delivered, or QoS 0 messages have gone; add consumers, or use 'gomqctl policy set <filter> --replace --keep-acked 7d', which removes only finished messages, and 'gomqctl groups set <group> --store-qos0 on'",
     )
   }
 

@@ -8,9 +8,10 @@ import type { Scheduler, Timer } from '../scheduler.js'
 import { ExpiredRetained } from './expired-retained.js'
 import { gatherPages, gatherPinned } from './pinned-offsets.js'
 import type { PolicyDryRun } from './policy-dry-run.js'
-import { agedFloors, halved, type PolicyCommand, raiseFloors } from './raise-floors.js'
+import { agedFloors, halved, type PolicyCommand, raiseFloors, raiseTransientFloor } from './raise-floors.js'
 import { Scrubs, type ScrubsOptions } from './scrubs.js'
 import type { SnapshotWriter } from './snapshot-writer.js'
+import { pressesMore, type TransientPressure } from './transient-pressure.js'
 
 type Pins = Pick<CleaningRules, 'pinned' | 'pinnedPages'>
 
@@ -46,6 +47,8 @@ export interface CleaningSchedulerOptions {
   isDiskLow?(): boolean
   /** Bytes that delayed messages may still use on a nearly full disk; none by default. */
   spareBytes?(): number
+  /** `none` by default. */
+  transientPressure?(): TransientPressure
   /** Appends a record without effect to move the log end, if this broker leads. Settles when it has committed. */
   moveOn?(): Promise<void>
 }
@@ -78,6 +81,11 @@ export class CleaningScheduler {
   #wantedTo: Offset | undefined
   /** Bytes appended since then. */
   #tailBytes = 0
+  /** The pressure at the last {@link reviewPressure}, and whether a cleaning for it has not ended. */
+  #reviewed: TransientPressure = 'none'
+  #isHurrying = false
+  /** A cleaning under this pressure has had all transient batches below `to` removed, and within its reach. */
+  #transientCleaned: { readonly to: number; readonly under: TransientPressure } = { to: 0, under: 'short' }
   /** Stops waiting for floors to commit. */
   #stopWaiting: () => void = () => undefined
   #removedBytes = 0
@@ -153,6 +161,7 @@ export class CleaningScheduler {
   handleAppended(bytes: number): void {
     this.#budgetBytes += bytes
     this.#tailBytes += bytes
+    if (this.#options.transientPressure?.() !== 'none') this.reviewPressure()
   }
 
   /**
@@ -170,6 +179,31 @@ export class CleaningScheduler {
    */
   handleDiskSpace(): void {
     this.#wantedTo = undefined
+  }
+
+  /** Called after each check of the disk. Cleans at once if transient batches take space that others will need. */
+  reviewPressure(): void {
+    if (this.#isHurrying) return
+    const pressure = this.#pressure
+    const hasRisen = pressesMore(pressure, this.#reviewed)
+    this.#reviewed = pressure
+    if (hasRisen) this.#wantedTo = undefined
+    else if (pressure === 'none' || !this.#isTailLong) return
+    this.#isHurrying = true
+    void this.run().finally(() => (this.#isHurrying = false))
+  }
+
+  /** The disk's pressure on transient batches; none if a cleaning would find none. */
+  get #pressure(): TransientPressure {
+    const { log, committedState, transientPressure } = this.#options
+    const [pressure, storedTo] = [transientPressure?.() ?? 'none', committedState()?.transient.storedTo ?? 0]
+    const { to, under } = this.#transientCleaned
+    const hasAny = storedTo > log.logStartOffset && (storedTo > to || pressesMore(pressure, under))
+    return hasAny && !this.#isFull ? pressure : 'none'
+  }
+
+  get #isTailLong(): boolean {
+    return this.#tailBytes >= Math.max(DISK_TAIL_BYTES_MIN, DISK_TAIL_SHARE * (this.#options.spareBytes?.() ?? 0))
   }
 
   /** Runs a cleaning now, or after the current task. */
@@ -192,9 +226,12 @@ export class CleaningScheduler {
     const { brokerLog, cleaner, committedState } = this.#options
     if (this.#isStopped) return
     try {
-      await this.#raiseFloors()
-      await this.#reachEnd()
-      if (!this.#isStopped && this.#needsCleaner()) await this.#clean(false)
+      const pressure = this.#pressure
+      await this.#raiseFloors(pressure)
+      await this.#reachEnd(pressure)
+      const to = Math.min(committedState()?.transient.removedTo ?? 0, this.cleanableTo)
+      if (!this.#isStopped && this.#needsCleaner()) await this.#clean(false, 0, pressure)
+      if (pressure !== 'none') this.#transientCleaned = { to, under: pressure }
       const state = committedState()
       if (!this.#isStopped && state !== undefined && cleaner.hasRemoved !== undefined) await this.scrubs.runIfDue(state)
     } catch (error) {
@@ -208,7 +245,7 @@ export class CleaningScheduler {
     return this.cleanableTo > 0 || this.#options.committedState()?.policies.count !== 0
   }
 
-  async #raiseFloors(): Promise<void> {
+  async #raiseFloors(pressure: TransientPressure): Promise<void> {
     const { log, scheduler, committedState, policies, mayRaiseFloors } = this.#options
     const state = committedState()
     if (state === undefined || this.#isFull || mayRaiseFloors?.() === false) return
@@ -217,6 +254,8 @@ export class CleaningScheduler {
     if (this.#isStopped || this.#isFull) return
     const parts = { log, policies, nowMs: () => scheduler.nowMs(), isStopped: () => this.#isStopped || this.#isFull }
     await this.#unlessFull(raiseFloors(parts, floors, known.version))
+    if (state.transient.removedTo < state.transient.storedTo && !parts.isStopped())
+      await this.#unlessFull(raiseTransientFloor(parts, pressure === 'short'))
     if (parts.isStopped()) return
     const forecast = state.groups.count === 0 ? [] : await this.#forecast(retentionRulesOf(state))
     if (parts.isStopped()) return
@@ -237,18 +276,19 @@ export class CleaningScheduler {
   }
 
   /**
-   * Makes the whole log cleanable if the disk is nearly full. Only sealed segments below the two newest snapshots are
-   * cleaned. Normally only new messages cause new segments and snapshots, but a nearly full disk accepts no messages.
+   * Makes the whole log cleanable if the disk is nearly full, or presses on transient batches. Only sealed segments
+   * below the two newest snapshots are cleaned.
+   *
+   * Normally only new messages cause new segments and snapshots, but a nearly full disk accepts no messages.
    * So this method seals the segment and writes two snapshots: when the disk fills up, and again when delayed messages
    * were published since. The second snapshot needs a new record after the first. The leader appends one; a member must
    * wait until it gets one from its leader.
    */
-  async #reachEnd(): Promise<void> {
-    const { log, snapshots, committedState, isDiskLow, spareBytes, moveOn } = this.#options
+  async #reachEnd(pressure: TransientPressure): Promise<void> {
+    const { log, snapshots, committedState, isDiskLow, moveOn } = this.#options
     const state = committedState()
-    if (isDiskLow?.() !== true || this.#isFull || state === undefined) return
-    const tailBytesMax = Math.max(DISK_TAIL_BYTES_MIN, DISK_TAIL_SHARE * (spareBytes?.() ?? 0))
-    if (this.#wantedTo === undefined || this.#tailBytes >= tailBytesMax) {
+    if ((isDiskLow?.() !== true && pressure === 'none') || this.#isFull || state === undefined) return
+    if (this.#wantedTo === undefined || this.#isTailLong) {
       this.#wantedTo = log.logEndOffset
       this.#tailBytes = 0
       log.sealSoon()
@@ -307,7 +347,7 @@ export class CleaningScheduler {
    * @param neededTo  the log below it is cleaned even if it is not archived
    * @returns whether it has cleaned
    */
-  async #clean(isScrub: boolean, neededTo = 0): Promise<boolean> {
+  async #clean(isScrub: boolean, neededTo = 0, pressure: TransientPressure = 'none'): Promise<boolean> {
     const { log, cleaner, committedState, handleLogStart, brokerLog, archive, isDiskLow } = this.#options
     if (committedState() === undefined) return false
     try {
@@ -315,7 +355,7 @@ export class CleaningScheduler {
       const heldFrom = isHeld ? Math.max(archive.copiedTo, neededTo) : Number.POSITIVE_INFINITY
       const rules = await this.#cleaningRules(Math.min(this.cleanableTo, heldFrom) as Offset)
       if (rules === undefined) return false
-      const urgency = { isScrub, isDiskLow: !this.#isFull && isDiskLow?.() === true }
+      const urgency = { isScrub, isDiskLow: !this.#isFull && (isDiskLow?.() === true || pressure === 'short') }
       const { damages, ...cleaned } = await cleaner.clean(log, { ...rules, ...urgency }, this.#budgetBytes)
       this.#report(damages)
       // Urgent work does not use the budget, or ordinary cleaning would rest for long after it.
@@ -335,8 +375,14 @@ export class CleaningScheduler {
     this.#hasSkipped = damages.length > 0
   }
 
-  #surveyRules({ rules, former }: RetentionRules): SurveyRules {
-    return { rules, ...(former && { former }), cleanableTo: this.cleanableTo, nowMs: this.#options.scheduler.nowMs() }
+  #surveyRules({ rules, former, transient }: RetentionRules): SurveyRules {
+    return {
+      rules,
+      ...(former && { former }),
+      ...(transient && { transient }),
+      cleanableTo: this.cleanableTo,
+      nowMs: this.#options.scheduler.nowMs(),
+    }
   }
 
   /** The log may be cleaned below this offset. */

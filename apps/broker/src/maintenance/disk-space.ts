@@ -7,12 +7,15 @@ import {
   DISK_ALLOWANCE_SHARE,
   DISK_CHECK_INTERVAL_MS,
   DISK_CLEANER_SHARE,
+  DISK_RESULTS_LEFT_SHARE,
   DISK_RESUME_SHARE,
+  DISK_TRANSIENT_RESERVES,
   FOLLOWER_OVERDRAFT_BYTES_MAX,
 } from '../limits.js'
 import { knownStats } from '../measuring/stats.js'
 import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 import { DiskForecast } from './disk-forecast.js'
+import type { TransientPressure } from './transient-pressure.js'
 
 const MIB: number = 1024 * 1024
 const WHAT_TO_DO = 'free some space there, and publish again'
@@ -54,6 +57,7 @@ export class DiskSpace {
   #freeBytes: number | undefined
   #reserveBytes = 0
   #logBytes = 0
+  /** Appended bytes that {@link #freeBytes} does not count yet. */
   #writtenBytes = 0
   #isChecking = false
   #isUnknown = false
@@ -114,6 +118,19 @@ export class DiskSpace {
     const allowanceBytes = Math.max(0, freeBytes - (1 - DISK_ALLOWANCE_SHARE) * this.#reserveBytes)
     const spareMissingBytes = Math.max(0, this.#cleanerBytes - freeBytes)
     return { allowanceBytes, overdraftBytes, missingBytes: this.#resumeBytes - freeBytes, spareMissingBytes }
+  }
+
+  /** Bytes that the results of running jobs may still take. It counts every append, because many jobs end at once. */
+  get resultSpaceBytes(): number {
+    if (this.#stalled !== undefined || this.#fullFollowerId !== undefined) return 0
+    return Math.max(0, this.#freeNowBytes - DISK_RESULTS_LEFT_SHARE * this.#reserveBytes)
+  }
+
+  /** It counts every append, too. */
+  get transientPressure(): TransientPressure {
+    const isRefusing = this.#isLow || this.#stalled !== undefined || this.#fullFollowerId !== undefined
+    if (isRefusing || this.#freeNowBytes < DISK_TRANSIENT_RESERVES.short * this.#reserveBytes) return 'short'
+    return this.#freeNowBytes < DISK_TRANSIENT_RESERVES.tight * this.#reserveBytes ? 'tight' : 'none'
   }
 
   /** {@link diskFullError} as an outage. */
@@ -188,8 +205,8 @@ export class DiskSpace {
     if (this.#isChecking || this.#isStopped) return
     this.#isChecking = true
     const { fs, directory, brokerLog, reserveBytes, unsyncedBytes } = this.#options
+    const countedBytes = this.#writtenBytes
     try {
-      this.#writtenBytes = 0
       const comingBytes = unsyncedBytes?.() ?? 0
       this.#freeBytes = Math.max(0, (await fs.freeBytes(directory)) - comingBytes)
     } catch (error) {
@@ -198,6 +215,7 @@ export class DiskSpace {
         brokerLog.warn({ err: error, directory }, 'the free space of the disk is not known; no reserve is kept')
       this.#isUnknown = true
     }
+    this.#writtenBytes -= countedBytes
     this.#isChecking = false
     if (this.#isStopped) return
     this.#reserveBytes = reserveBytes()
@@ -231,6 +249,10 @@ export class DiskSpace {
    */
   get #resumeBytes(): number {
     return Math.ceil(this.#reserveBytes * (1 + DISK_RESUME_SHARE))
+  }
+
+  get #freeNowBytes(): number {
+    return (this.#freeBytes ?? Number.POSITIVE_INFINITY) - this.#writtenBytes
   }
 
   get #cleanerBytes(): number {

@@ -1,5 +1,5 @@
 import type { BatchesAtRisk, Commands, WantedFloor } from '@gomq/engine'
-import { GomqError, type Offset, type RetentionPolicy } from '@gomq/protocol'
+import { GomqError, type Offset, type RetentionPolicy, TRANSIENT_TTL_MS } from '@gomq/protocol'
 import type { Log, SurveyRules } from '@gomq/storage'
 
 /** Runs a command for policies on the leader. Settles when its records have committed. */
@@ -20,11 +20,37 @@ export interface FloorRaising {
  * Must be called even without floors: before anything is removed, the engine records what consumers work on.
  */
 export async function raiseFloors(parts: FloorRaising, floors: readonly WantedFloor[], version: number): Promise<void> {
+  await raiseInSteps(
+    parts,
+    (policies) => policies.doomedBy(floors),
+    (policies, nowMs, doomed) => policies.handleSurvey(floors, version, nowMs, doomed),
+  )
+}
+
+/**
+ * Like {@link raiseFloors}, for transient batches. Those that are finished or have expired go.
+ * @param isDiskShort  whether all others go too
+ */
+export async function raiseTransientFloor(parts: FloorRaising, isDiskShort: boolean): Promise<void> {
+  const { log, nowMs } = parts
+  const before = isDiskShort ? log.highWatermark : await log.offsetForTime(nowMs() - TRANSIENT_TTL_MS + 1)
+  await raiseInSteps(
+    parts,
+    ({ transient }) => transient.doomedBy(before),
+    ({ transient }, atMs, doomed) => transient.handleSurvey(before, atMs, doomed),
+  )
+}
+
+async function raiseInSteps(
+  parts: FloorRaising,
+  begin: (policies: Commands['policies']) => BatchesAtRisk,
+  raise: (policies: Commands['policies'], nowMs: number, doomed: BatchesAtRisk) => unknown,
+): Promise<void> {
   for (let reached = -1; !parts.isStopped();) {
-    const doomed = await parts.policies((policies) => policies.doomedBy(floors))
+    const doomed = await parts.policies(begin)
     await search(parts, doomed)
     if (parts.isStopped()) return
-    await parts.policies((policies, nowMs) => policies.handleSurvey(floors, version, nowMs, doomed))
+    await parts.policies((policies, nowMs) => raise(policies, nowMs, doomed))
     // If a search ends where the last one did, the engine has not raised the floors.
     if (doomed.searchedTo === Number.POSITIVE_INFINITY || doomed.searchedTo <= reached) return
     reached = doomed.searchedTo

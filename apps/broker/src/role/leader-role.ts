@@ -207,7 +207,7 @@ export function makeLeaderRole(
   log: Log,
   epoch: Epoch,
   state: CommittedState,
-  events: Pick<LeaderRoleOptions, 'onAppended' | 'mayAcknowledge' | 'onFailure' | 'whenReadable'> & {
+  events: Pick<LeaderRoleOptions, 'onAppended' | 'disk' | 'mayAcknowledge' | 'onFailure' | 'whenReadable'> & {
     readableLevel(): ReadableLevel
   },
   logRuns: readonly LogRun[],

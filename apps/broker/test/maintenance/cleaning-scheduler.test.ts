@@ -1,9 +1,10 @@
 import { CommittedState } from '@gomq/engine'
-import { offset, RETENTION_DEFAULTS } from '@gomq/protocol'
+import { type Offset, offset, RETENTION_DEFAULTS } from '@gomq/protocol'
 import type { Cleaner, CleaningRules, Log, SurveyResult } from '@gomq/storage'
 import { expect, test, vi } from 'vitest'
 import { silentLog } from '../../src/broker-log.js'
 import { CleaningScheduler, type CleaningSchedulerOptions } from '../../src/maintenance/cleaning-scheduler.js'
+import type { TransientPressure } from '../../src/maintenance/transient-pressure.js'
 
 const policy = { ...RETENTION_DEFAULTS, filter: 'a', maxCount: 10 }
 const LOG = { highWatermark: 100, logStartOffset: 40, sealedSegments: [], timeBefore: () => 0 }
@@ -69,6 +70,7 @@ function makeTurns(
         groups: { count: 0, openOffsets: () => [], letterOffsets: () => [] },
         erasures: { ranges: new Float64Array(0), erasedAt: 0, scrubAt: 0 },
         delays: { count: 0, offsets: () => [] },
+        transient: new CommittedState().transient,
         jobs: {
           pinnedCount: 0,
           pinnedOffsets: () => [],
@@ -296,4 +298,47 @@ test('the jobs are visited again only after the log, its cleanable part or the n
     for (let i = 0; i < 3; i++) await turns.run()
     expect(visit).toHaveBeenCalledOnce()
   }
+})
+
+test('a disk that presses on transient batches is cleaned at once, and loses the unfinished ones only when it is short', async () => {
+  const said: unknown[] = []
+  const state = new CommittedState()
+  const log = { ...LOG, logEndOffset: 100, sealSoon: () => said.push('seal'), offsetForTime: async () => 50 }
+  const snapshots = { olderBeginOffset: 100, newestBeginOffset: 100 }
+  const doomedBy = () => ({ searchedTo: Number.POSITIVE_INFINITY })
+  const handleSurvey = (before: Offset) => {
+    said.push(before)
+    state.transient.floor = { before, kept: [] }
+  }
+  const policies = {
+    doomedBy,
+    transient: { doomedBy, handleSurvey },
+    handleSurvey() {},
+    handleForecast() {},
+    handleScrubbed() {},
+  }
+  let pressure: TransientPressure = 'none'
+  const { turns, errors } = makeTurns(
+    {},
+    {
+      ...{ log: log as never, snapshots: snapshots as never, committedState: () => state },
+      policies: async (run) => run(policies as never, 5),
+      transientPressure: () => pressure,
+    },
+  )
+  const under = async (next: TransientPressure) => {
+    pressure = next
+    turns.reviewPressure()
+    await turns.alone(async () => {})
+    return said.splice(0)
+  }
+  expect(await under('tight'), 'there is no such batch').toEqual([])
+  state.transient.storedTo = 90
+  expect(await under('none')).toEqual([])
+  expect(await under('tight')).toEqual([50, 'seal'])
+  expect(await under('tight')).toEqual([])
+  expect(await under('short')).toEqual([100, 'seal'])
+  turns.handleAppended(1_000_000)
+  expect(await under('short'), 'all are gone').toEqual([])
+  expect(errors).toEqual([])
 })

@@ -269,3 +269,30 @@ describe('a broker on a disk that fills', () => {
     await next.shutdown()
   })
 })
+
+describe('between two checks', () => {
+  test('each append takes from the space for results, which ends at five eighths of the reserve', async () => {
+    const { space, disk, second } = await watched(100 * MIB)
+    expect(space.resultSpaceBytes).toBe(50 * MIB)
+    space.handleAppended(30 * MIB)
+    // This one comes while the check that the first has begun is under way.
+    space.handleAppended(15 * MIB)
+    expect(space.resultSpaceBytes).toBe(5 * MIB)
+    disk.freeBytes = 55 * MIB
+    await second()
+    await second()
+    expect(space.resultSpaceBytes).toBe(5 * MIB)
+    space.handleFullFollower('b2')
+    expect(space.resultSpaceBytes).toBe(0)
+  })
+
+  test('QoS 0 messages are pressed in two steps before publishes are refused', async () => {
+    const { space } = await watched(160 * MIB)
+    const after = (bytes: number) => {
+      space.handleAppended(bytes)
+      return space.transientPressure
+    }
+    expect([0, 1, 60 * MIB - 1, 1].map(after)).toEqual(['none', 'tight', 'tight', 'short'])
+    expect(space.diskFullError).toBeUndefined()
+  })
+})

@@ -27,7 +27,7 @@ export function GroupAlerts({ group }: { readonly group: GroupInfo }): JSX.Eleme
       )}
       {missed !== undefined && !troubles.some(({ kind }) => kind === 'missed') && (
         <p class="bad">
-          The group has missed {messagesText(missed)} that a policy removed before delivery, most recently at{' '}
+          The group has missed {messagesText(missed)} that the broker removed before delivery, most recently at{' '}
           {momentText(missedAt!, brokerNowMs())}.
         </p>
       )}

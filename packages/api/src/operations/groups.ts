@@ -38,7 +38,7 @@ export interface GroupInfo extends GroupSettings, Backlog {
   readonly failedInRow?: number
   /** Number of dead letters that can be redriven. */
   readonly dead: number
-  /** Number of messages that a retention policy has removed before they were delivered. Missing: none. */
+  /** Number of messages that a policy or the rules for QoS 0 have removed before their delivery. Missing: none. */
   readonly missed?: number
   /** When that last happened. */
   readonly missedAt?: number
@@ -110,7 +110,9 @@ const GROUP = object<GroupInfo>({
     count('Consecutive failed attempts. Missing if no attempt has finished under the current leader.'),
   ),
   dead: count('Dead letters that can be redriven.'),
-  missed: optional(count('Messages that a retention policy has removed before they were delivered. Missing: none.')),
+  missed: optional(
+    count('Stored messages that a policy or the rules for QoS 0 have removed before their delivery. Missing: none.'),
+  ),
   missedAt: optional(count('When that last happened, ms since 1970.')),
   qos0TtlMs: optional(count('How long QoS 0 messages are stored for it by default. Missing: `storeQos0` decides.')),
   missedQos0: optional(count('QoS 0 messages missed under the current leader; see `storeQos0`. Missing: none.')),

@@ -49,6 +49,8 @@ export interface EngineContext {
   qos0KeptMsOf(topic: string): number
   /** How many QoS 0 messages the group has missed under this leader, and when it missed the last. @internal */
   missedQos0(group: string): { readonly count: number; readonly atMs: number } | undefined
+  /** Counts an expired transient batch as missed by the group that passes it. */
+  countExpired(group: string, topic: string, batch: Uint8Array): void
   /** Passes an unlogged batch to the groups of its topic. */
   shareUnlogged(batch: Uint8Array, topic: string): void
   /** Ends a connection with a reason. Its will is published. */

@@ -1,4 +1,4 @@
-import { baseOffsetOf, isExpired, nextOffsetOf, type Offset, presentRanges, topicOf } from '@gomq/protocol'
+import { baseOffsetOf, isExpired, isTransient, nextOffsetOf, type Offset, presentRanges, topicOf } from '@gomq/protocol'
 import { filterRanges, offsetsOf, pairsOf } from '../collections/flat-ranges.js'
 import type { EngineContext } from '../context/engine-context.js'
 import { DOOMED_RANGES_MAX, READ_BYTES_MAX } from '../limits.js'
@@ -12,6 +12,8 @@ export interface DoomedRange {
   /** Half-open; empty if no group is behind a new floor. */
   readonly from: number
   readonly to: number
+  /** Whether the floor is that of transient batches, and takes no others. */
+  readonly isTransient?: boolean
   /** The new floor of a topic; 0 if the topic need not be searched. */
   floorOf(topic: string): number
   /** Set if it depends on the key of a message whether a group has got it. */
@@ -69,7 +71,9 @@ export class BatchesAtRisk {
     for (const batch of batches) {
       const [topic, base] = [topicOf(batch), baseOffsetOf(batch)]
       if (nextOffsetOf(batch) > this.range.floorOf(topic) || state.retained.offsetOf(topic) === base) continue
-      if (isExpired(batch, nowMs) || isRemoved(topic, batch)) continue
+      // A time to live that the publisher has set is no loss.
+      if (this.range.isTransient ? !isTransient(batch) : isExpired(batch, nowMs)) continue
+      if (isRemoved(topic, batch)) continue
       const { keys } = this.range
       const present = presentRanges(batch).map((index) => base + index)
       const hasErased = state.erasures.countIn(base, nextOffsetOf(batch)) > 0

@@ -47,6 +47,7 @@ import type { Member } from './members/member.js'
 import { Qos0Messages } from './qos0-messages.js'
 import { RetentionLosses } from './retention-losses.js'
 import { RecordBuffers } from './tenants/record-buffer.js'
+import { WaitingResults } from './waiting-results.js'
 
 /** Largest number of topics whose matching groups are cached. The cache is cleared when a group changes. */
 const MATCHES_MAX = 10_000
@@ -67,6 +68,7 @@ export class ConsumerGroups {
   readonly records: GroupRecords
   readonly losses: RetentionLosses
   readonly idling: Idling
+  readonly waitingResults: WaitingResults
   /** @internal */
   readonly qos0: Qos0Messages = new Qos0Messages((name) => this.coordinatorOf(name))
   /** Number of erasures that have not committed. */
@@ -105,6 +107,10 @@ export class ConsumerGroups {
     this.records = new GroupRecords(context, this)
     this.losses = new RetentionLosses(context, this)
     this.idling = new Idling(context, this)
+    this.waitingResults = new WaitingResults(
+      context,
+      (membership) => this.membershipOf(membership.member.connection, membership.member.id) === membership,
+    )
     // A read for a deleted group may finish after a new group with the same name was created.
     const isThere = (coordinator: GroupCoordinator) => this.#coordinators.get(coordinator.name) === coordinator
     const { groupsBufferBytesMax = GROUPS_BUFFER_BYTES_MAX } = context.options.limits
@@ -316,6 +322,7 @@ export class ConsumerGroups {
       throw new GomqError('NO_SUCH_SUBSCRIPTION', `the connection has no subscription ${packet.subscriptionId}`)
     const again = () => this.report(connection, packet, this.#context.delivery.nowMs)
     if (this.#waits(membership.coordinator, connection, packet.requestId, again)) return
+    if (packet.type === PacketType.SETTLE && this.waitingResults.defers(membership, packet, nowMs)) return
     const { member, coordinator } = membership
     const canWait = packet.type === PacketType.SETTLE && this.#canWait(coordinator, packet)
     if (packet.type === PacketType.BEGIN) coordinator.outcomeHandler.begin(member, packet, nowMs)

@@ -1,4 +1,12 @@
-import { appendTimeMsOf, isOfQueue, ownerOfInbox, queueOf, recordCountOf, TopicCache } from '@gomq/protocol'
+import {
+  appendTimeMsOf,
+  filtersOverlap,
+  isOfQueue,
+  ownerOfInbox,
+  queueOf,
+  recordCountOf,
+  TopicCache,
+} from '@gomq/protocol'
 import { TopicTrie } from '../collections/topic-trie.js'
 import { QOS0_KEPT_MS } from '../limits.js'
 import { hasDefault } from '../state/groups/group-defaults.js'
@@ -43,6 +51,12 @@ export class Qos0Messages {
     let keptMs = 0
     for (const entry of this.#matching(topic)) keptMs = Math.max(keptMs, entry.keptMs)
     return keptMs === 0 || isLiveOnly(topic) ? 0 : keptMs
+  }
+
+  /** Whether the filter matches a topic whose QoS 0 messages are stored. */
+  mayBeStoredIn(filter: string): boolean {
+    const overlaps = (name: string) => this.#entries.get(name)!.filters.some((own) => filtersOverlap(own, filter))
+    return this.#storing.values().some(overlaps)
   }
 
   /** What the group has missed under this leader; undefined: nothing. Storing it would make QoS 0 write to the log. */

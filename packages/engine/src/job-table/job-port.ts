@@ -70,6 +70,12 @@ export interface JobPort {
   }
 }
 
+/** A result, of which only the size matters. */
+export interface ResultSize {
+  readonly offset: number
+  readonly value: { readonly byteLength: number } | null
+}
+
 /** A batch of jobs from a caller without a connection, which may publish it. */
 export interface AddedBatch {
   readonly batch: Uint8Array
@@ -218,6 +224,12 @@ export interface JobsOfGroup {
   /** The progress record that is being appended counts this attempt as failed, and the message gets another. */
   handleRetrying(offset: number, attempt: number): void
   handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs?: number): void
+  /**
+   * Must be asked before {@link handleDone} gets these results.
+   * @param otherBytes  of results that are expected before them
+   * @returns the bytes that they take of the disk; undefined: they do not fit, and jobs like theirs are held back
+   */
+  admitResults(results: readonly ResultSize[], otherBytes?: number): number | undefined
   /** In place of {@link handleLeft}. @param memberId  of the worker */
   handleDone(
     ranges: readonly number[],

@@ -41,6 +41,7 @@ import type { QueueCharts } from '../state/jobs/queue-charts.js'
 import type { PolicyFloor } from '../state/retention/policy-floor.js'
 import { RetentionReasons } from '../state/retention/retention-reasons.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
+import { type AbsentReader, absentReaderOf } from './absent-reader.js'
 import { type KeptSurplus, keptSurplus } from './kept-surplus.js'
 import type { Removal } from './removal.js'
 import { RemovalTally } from './removal-tally.js'
@@ -322,6 +323,11 @@ export class Listing {
   ownFloorOf(topic: string): Offset {
     const { policies } = this.#context.state
     return Math.max(policies.get(topic)?.floor.before ?? 0, policies.deletedBeforeOf(topic)) as Offset
+  }
+
+  /** See {@link absentReaderOf}. */
+  absentReader(closedByMs: number): AbsentReader | undefined {
+    return absentReaderOf(this.#context.state, closedByMs)
   }
 
   /** The highest floor of any topic. */

@@ -26,6 +26,7 @@ import {
   type SessionPublishPacket,
   stampProducer,
   stampUnlogged,
+  TRANSIENT_TTL_MS,
   topicOf,
 } from '@gomq/protocol'
 import { Principal } from '../access/principal.js'
@@ -442,11 +443,14 @@ export class PublishHandler {
     })
   }
 
-  /** Gives a QoS 0 batch the time to live for which groups want it. @returns whether it must be stored */
+  /** Makes a QoS 0 batch transient, if groups want it only by default. @returns whether it must be stored */
   #keepForGroups(batch: Uint8Array, topic: string): boolean {
     const keptMs = this.#context.qos0KeptMsOf(topic)
-    if (keptMs > 0 && Number.isFinite(keptMs)) limitLife(batch, keptMs, this.#context.options.crc32)
-    return keptMs > 0
+    if (keptMs === 0 || !Number.isFinite(keptMs)) return keptMs > 0
+    const { outbox, crc32 } = this.#context.options
+    if (outbox.isDiskShort?.()) return false
+    limitLife(batch, TRANSIENT_TTL_MS, crc32)
+    return true
   }
 
   /**

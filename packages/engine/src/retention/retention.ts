@@ -18,12 +18,9 @@ import type { EngineContext } from '../context/engine-context.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { BatchesAtRisk } from '../groups/batches-at-risk.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import { ACKED_CURSOR_OFFSETS, DELETION_FLOORS_MAX, GROUP_TOPIC_AWAY_MS, POLICIES_MAX } from '../limits.js'
+import { ACKED_CURSOR_OFFSETS, DELETION_FLOORS_MAX, POLICIES_MAX } from '../limits.js'
 import type { AckHandler } from '../requests/ack-handler.js'
-import { isDormant } from '../sessions/dormancy.js'
 import type { ControlRecord } from '../state/control-record.js'
-import type { Group } from '../state/groups/groups.js'
-import { formerFilters } from '../state/groups/topic-periods.js'
 import { isOfDeletedTopic, Policies, type PolicyEntry } from '../state/retention/policies.js'
 import {
   atMost,
@@ -37,6 +34,8 @@ import {
 } from '../state/retention/policy-floor.js'
 import { type PolicyRecord, toFields } from '../state/retention/policy-records.js'
 import { type AckedCursor, ackedFloor, type LowestCursors, lowestCursors } from './acked-floors.js'
+import { groupCursors, pendingCursors } from './reader-cursors.js'
+import { TransientRetention } from './transient-retention.js'
 
 /** A floor computed by a survey of the log. */
 export interface WantedFloor {
@@ -51,6 +50,7 @@ export interface WantedFloor {
  * committed.
  */
 export class Retention {
+  readonly transient: TransientRetention
   readonly #context: EngineContext
   readonly #ackHandler: AckHandler
   readonly #consumerGroups: ConsumerGroups
@@ -69,6 +69,7 @@ export class Retention {
     delayed: DelayedMessages,
   ) {
     this.#context = context
+    this.transient = new TransientRetention(context, consumerGroups)
     this.#delayed = delayed
     this.#ackHandler = ackHandler
     this.#consumerGroups = consumerGroups
@@ -80,7 +81,7 @@ export class Retention {
    */
   isRemoved(topic: string, batch: Uint8Array): boolean {
     const { state } = this.#context
-    if (state.isDead(topic, batch)) return true
+    if (state.isDead(topic, batch) || this.transient.willRemove(topic, batch)) return true
     if (this.#pending.size === 0) return false
     const floor = this.#pending.get(topic) ?? this.#pending.get(state.policies.for(topic)?.filter ?? '') ?? NO_FLOOR
     return nextOffsetOf(batch) <= floorFor(floor, topic) && state.retained.offsetOf(topic) !== baseOffsetOf(batch)
@@ -129,24 +130,7 @@ export class Retention {
     if (this.#consumerGroups.awaitsMembers(nowMs)) return []
     const { state, queue } = this.#context
     const risen = new Map<string, PolicyFloor>()
-    const cursors: AckedCursor[] = []
-    const comingGroups = new Map<string, readonly string[]>()
     if (queue.records.has('policy') || queue.records.has('removePolicy')) return []
-    for (const record of queue.records.ofKind('subscription', 'group', 'seekGroup', 'groupProgress')) {
-      if (record.kind === 'subscription') cursors.push(record)
-      if (record.kind === 'group') {
-        const { filters } = record.settings
-        comingGroups.set(record.name, filters)
-        const known = state.groups.get(record.name)
-        if (known !== undefined) cursors.push({ filters, position: Math.min(...known.positions), unacked: [] })
-      }
-      // Both records can move a group back: a progress record does so after a change of the topics.
-      if (record.kind === 'seekGroup' || (record.kind === 'groupProgress' && comingGroups.has(record.name))) {
-        const filters = comingGroups.get(record.name) ?? state.groups.get(record.name)?.settings.filters ?? []
-        const position = record.kind === 'seekGroup' ? record.position : Math.min(...record.positions)
-        cursors.push({ filters, position, unacked: [] })
-      }
-    }
     if (version !== state.policies.version) return []
     const replaced = this.#replacedCopies()
     // The survey has counted by the copies. The next one raises the floors.
@@ -156,7 +140,7 @@ export class Retention {
     const missed = atRisk === undefined ? [] : this.#consumerGroups.losses.recordsFor(atRisk, wanted, nowMs)
     // The next survey tries again.
     if (missed === undefined) risen.clear()
-    for (const [filter, floor] of this.#acked(cursors, wanted, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
+    for (const [filter, floor] of this.#acked(wanted, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
     const tick: ControlRecord[] = risen.size === 0 ? [] : [tickOf(risen)]
     return [...tick, ...(missed ?? [])]
   }
@@ -387,17 +371,11 @@ export class Retention {
     return filters
   }
 
-  /**
-   * Floors of the policies that remove acknowledged messages.
-   * @param pending  subscriptions and groups whose records are pending
-   */
-  #acked(
-    pending: readonly AckedCursor[],
-    wanted: readonly WantedFloor[],
-    nowMs: number,
-  ): [filter: string, floor: PolicyFloor][] {
+  /** Floors of the policies that remove acknowledged messages. */
+  #acked(wanted: readonly WantedFloor[], nowMs: number): [filter: string, floor: PolicyFloor][] {
     const { policies } = this.#context.state
     if (![...policies.values()].some(({ policy }) => policy.isAckedRemoved)) return []
+    const pending = pendingCursors(this.#context)
     this.#keepCursors(nowMs)
     const lastCursors = this.#lastCursors
     this.#lastCursors = this.#cursors(pending, nowMs)
@@ -406,8 +384,7 @@ export class Retention {
 
   #cursors(pending: readonly AckedCursor[], nowMs: number): LowestCursors {
     const { state } = this.#context
-    const awake = [...state.durables.values()].filter(({ clientId }) => !isDormant(state, clientId, nowMs))
-    return lowestCursors(all(awake, groupCursors(state.groups.values(), nowMs), pending))
+    return lowestCursors(all(state.durables.values(), groupCursors(state.groups.values(), nowMs), pending))
   }
 
   #ackedFloors(
@@ -508,20 +485,6 @@ function noSuchPolicy(filter: string): GomqError {
     'NO_SUCH_POLICY',
     `no policy has the filter ${JSON.stringify(filter.slice(0, 80))}; see the list of policies`,
   )
-}
-
-/**
- * The position up to which each group is done. Messages that wait for a retry or are dead are pinned, so they do not
- * hold the position back. A topic that has left the group keeps its position for a while, because it may return.
- */
-function* groupCursors(groups: Iterable<Group>, nowMs: number): Generator<AckedCursor> {
-  for (const { settings, positions, periods, open } of groups) {
-    const { min } = open
-    const unacked = min === undefined ? [] : [min]
-    yield { filters: settings.filters, position: Math.min(...positions), unacked }
-    for (const [filter, { span, period }] of formerFilters(periods))
-      if (nowMs < period.endedAtMs + GROUP_TOPIC_AWAY_MS) yield { filters: [filter], position: span[3], unacked }
-  }
 }
 
 function* all<T>(...lists: readonly Iterable<T>[]): Generator<T> {

@@ -20,7 +20,7 @@ export function dormantAtMs(state: CommittedState, { clientId, closedAtMs, expir
 
 /**
  * Whether a client has been away for so long that it may never return. Its session stays, but must not fill the table
- * of sessions or the disk: it frees space for new sessions, and holds back no retention policy.
+ * of sessions: it frees space for new ones.
  */
 export function isDormant(state: CommittedState, clientId: string, nowMs: number): boolean {
   const session = state.sessions.get(clientId)

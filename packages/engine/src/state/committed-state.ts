@@ -23,6 +23,7 @@ import type { EngineStats } from './engine-stats.js'
 import type { ArraysPart, Feature, SnapshotPart } from './feature.js'
 import { Features, featuresOf } from './features.js'
 import type { Job } from './jobs/job.js'
+import { isTransientBelow } from './retention/transient-messages.js'
 import { elementsOf, packedRows, type Row, StateRows } from './state-rows.js'
 
 /**
@@ -142,6 +143,7 @@ export class CommittedState extends Features {
   apply(batch: Uint8Array): void {
     if (isControl(batch)) this.#applyControl(batch)
     else if (attributesOf(batch) & Attribute.RETAIN) this.#applyRetained(batch)
+    else this.transient.handleBatch(batch)
   }
 
   /** Continues work that did not fit into an earlier turn. This does not change what the state returns. */
@@ -151,10 +153,11 @@ export class CommittedState extends Features {
 
   /**
    * Whether retention has removed the batch of `topic`, or may remove it at any time. True if the batch ends at or
-   * below the floor of the topic's policy and is not the topic's retained message. A message pinned by a group is kept
-   * only for that group.
+   * below the floor of the topic's policy and is not the topic's retained message, or is transient and below the
+   * floor of those. A message pinned by a group is kept only for that group.
    */
   isDead(topic: string, batch: Uint8Array): boolean {
+    if (isTransientBelow(this.transient.floor, topic, batch)) return true
     return nextOffsetOf(batch) <= this.policies.floorMax && this.#endsAt(this.policies.floorOf(topic), topic, batch)
   }
 

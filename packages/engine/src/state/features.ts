@@ -31,6 +31,7 @@ import { ErasureTasks } from './retention/erasure-tasks.js'
 import { Erasures } from './retention/erasures.js'
 import { Pins } from './retention/pins.js'
 import { Policies } from './retention/policies.js'
+import { TransientMessages } from './retention/transient-messages.js'
 import { DurableSubscriptions } from './sessions/durable-subscriptions.js'
 import { ExpiredSubscriptions } from './sessions/expired-subscriptions.js'
 import { PacketIds } from './sessions/packet-ids.js'
@@ -88,6 +89,7 @@ export class Features {
   /** @internal */
   readonly loans: Loans = new Loans()
   readonly completions: Completions = new Completions()
+  readonly transient: TransientMessages = new TransientMessages()
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

@@ -37,18 +37,29 @@ test('only dormant sessions free capacity, and the oldest go first', () => {
   expect(sessions()).toEqual([1, 4, 5])
 })
 
-test('a dormant session holds back no policy', () => {
+test('a dormant session holds back a policy that waits for its acknowledgements', () => {
   const bench = new EngineBench()
   bench.putPolicy('a', { isAckedRemoved: true })
   visit(bench, 1)
   bench.publishFrom('a', ['x'])
   const end = bench.logEnd
   visit(bench, 2, SESSION_NEVER_EXPIRES)
-  const floorAfter = (ms: number) => {
-    bench.pass(ms)
-    bench.raise()
-    return bench.engine.listing.policies()[0]!.before
+  bench.pass(2 * DORMANT_MS)
+  bench.raise()
+  expect(bench.engine.listing.policies()[0]!.before).toBeLessThan(end)
+})
+
+test('the absent reader of such a policy is the one that is furthest behind', () => {
+  const bench = new EngineBench()
+  const closedAtMs = bench.nowMs
+  for (const id of [1, 2]) {
+    visit(bench, id)
+    bench.publishFrom('a', ['x'])
   }
-  expect(floorAfter(DORMANT_MS - 1)).toBeLessThan(end)
-  expect(floorAfter(1)).toBeGreaterThanOrEqual(end)
+  const absent = (closedByMs: number) => bench.engine.listing.absentReader(closedByMs)
+  bench.putPolicy('b', { isAckedRemoved: true })
+  expect(absent(closedAtMs)).toBeUndefined()
+  bench.putPolicy('#', { isAckedRemoved: true })
+  expect(absent(closedAtMs)).toMatchObject({ clientId: expect.stringContaining('1'), policy: '#', closedAtMs })
+  expect(absent(closedAtMs - 1)).toBeUndefined()
 })

@@ -159,6 +159,9 @@ export class EngineBench {
   readonly idWarnings: number[] = []
   /** What the engine has measured of jobs, as `waited 20`. */
   readonly measures: string[] = []
+  /** What the outbox says of the disk. */
+  resultSpaceBytes: number = Number.POSITIVE_INFINITY
+  isDiskShort = false
 
   /** @param log  a committed log to start from */
   constructor(
@@ -659,6 +662,8 @@ export class EngineBench {
             throw new Error(`appended at ${baseOffsetOf(batch)} to a log that ends at ${this.logEnd}`)
           this.log.push(batch)
         },
+        resultSpaceBytes: () => this.resultSpaceBytes,
+        isDiskShort: () => this.isDiskShort,
         read: (token, read) => this.reads.push({ token, read }),
         findOffset: (token, timeMs) => this.searches.push({ token, timeMs }),
         silentMs: () => this.silentMs,

@@ -59,6 +59,7 @@ export interface JoinOptions {
   /** Whether the member releases the messages that a seek takes from it. */
   returnsRevoked?: boolean
   answersRecalls?: boolean
+  repeatsResults?: boolean
   kinds?: string[] | undefined
   slots?: number
   keepsSlots?: boolean
@@ -96,6 +97,7 @@ export class GroupBench extends EngineBench {
       consumer,
       returnsRevoked,
       answersRecalls,
+      repeatsResults,
       kinds,
       ownSettings,
       slots,
@@ -118,6 +120,7 @@ export class GroupBench extends EngineBench {
       consumer,
       returnsRevoked,
       answersRecalls,
+      repeatsResults,
       kinds,
       ownSettings,
       slots,

@@ -151,6 +151,11 @@ export interface JoinPacket {
    * confirmed write. If the broker has less of that output, the member loses the job.
    */
   readonly written?: number[] | null | undefined
+  /**
+   * Whether the member sends a SETTLE again at once if the answer is `DISK_FULL`. The broker drops a SETTLE whose
+   * results do not fit on its disk, and gives that answer when they do. Missing or null: it then closes the connection.
+   */
+  readonly repeatsResults?: boolean | null | undefined
 }
 
 /**
@@ -491,6 +496,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     keepsSlots: addedLater(bool),
     lastDispatchId: addedLater(counter),
     written: addedLater(list(counter, 2 * ACK_RANGES_MAX)),
+    repeatsResults: addedLater(bool),
   },
 }
 

@@ -73,7 +73,7 @@ export interface GroupSettings {
   readonly events?: boolean
   /** Texts by name, such as the tags and attributes of SQS. Missing: it has none. */
   readonly labels?: Labels
-  /** Whether the broker stores the QoS 0 messages of its topics. Missing: for an hour, unless it was turned off. */
+  /** Whether the broker stores the QoS 0 messages of its topics. Missing: for up to an hour, unless it is off. */
   readonly storeQos0?: boolean
 }
 
@@ -289,7 +289,7 @@ export const GROUP_SETTINGS: {
     kind: 'switch',
     default: undefined,
     flag: 'store-qos0',
-    text: "whether the broker stores QoS 0 messages of the group's topics, so that the group gets them; by default for an hour",
+    text: "whether the broker stores QoS 0 messages of the group's topics, so that the group gets them; by default for up to an hour",
   },
 }
 

@@ -6,13 +6,14 @@ import {
   isControl,
   isDelayed,
   isOfQueue,
+  isTransient,
   nextOffsetOf,
   type Offset,
   RESULTS_PREFIX,
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { EXPIRY_MARGIN_MS } from '../limits.js'
+import { EXPIRY_MARGIN_MS, TRANSIENT_MARGIN_MS } from '../limits.js'
 import type { BatchReader, WalkContext } from './batch-reader.js'
 import { decompressed, hasTombstone } from './batch-records.js'
 import { NO_RULE, type RuleBook } from './rules.js'
@@ -31,6 +32,8 @@ export interface BatchFacts {
   readonly kept: number
   /** When its records expire, ms since 1970; 0: never. A former floor makes it {@link LONG_AGO} or {@link DELETED}. */
   readonly expiresAtMs: number
+  /** The topic, if the batch is transient. */
+  readonly transientTopic?: string | undefined
 }
 
 /** The expiry of a batch that stays only for its pinned messages. */
@@ -53,6 +56,7 @@ export function factsOf(head: Uint8Array, book: RuleBook): BatchFacts {
     rule,
     kept: book.keptFor(topic, rule),
     expiresAtMs: control ? 0 : expiresAtMsOf(head, topic, former),
+    transientTopic: isTransient(head) ? topic : undefined,
   }
 }
 
@@ -81,7 +85,8 @@ function expiresAtMsOf(head: Uint8Array, topic: string, former: { before: number
   if (nextOffsetOf(head) <= former.deletedBefore) return DELETED
   const isForPins = isDelayed(head) || topic.startsWith(RESULTS_PREFIX) || isOfQueue(topic)
   if (isForPins || nextOffsetOf(head) <= former.before) return LONG_AGO
-  return (attributesOf(head) & Attribute.EXPIRING) === 0 ? 0 : appendTimeMsOf(head) + ttlMsOf(head)
+  if ((attributesOf(head) & Attribute.EXPIRING) === 0) return 0
+  return appendTimeMsOf(head) + ttlMsOf(head) + (isTransient(head) ? TRANSIENT_MARGIN_MS : 0)
 }
 
 /**
@@ -93,7 +98,7 @@ function expiresAtMsOf(head: Uint8Array, topic: string, former: { before: number
  * - it has a pinned message: live, but its other messages may be dead; see {@link livesForPins}
  * - it was delayed and is not pinned any more: dead
  * - it expired at least {@link EXPIRY_MARGIN_MS} ago: dead
- * - it ends at or below the floor of its rule for its topic: dead
+ * - it ends at or below the floor of its rule for its topic, or is transient and below that floor: dead
  * - otherwise: live
  */
 export function isDeadBatch(facts: BatchFacts, book: RuleBook): boolean {
@@ -122,7 +127,8 @@ export function livingOf(
   return (offset) => book.erasedWithin(offset, offset + 1) === 0 && (!isForPins || book.isPinned(offset as Offset))
 }
 
-/** Whether the batch has expired, or ends at or below the floor of its rule. */
-function isOver({ expiresAtMs, endOffset, rule, kept }: BatchFacts, book: RuleBook): boolean {
+/** Whether the batch has expired, or ends at or below a floor. */
+function isOver({ expiresAtMs, endOffset, rule, kept, transientTopic }: BatchFacts, book: RuleBook): boolean {
+  if (transientTopic !== undefined && book.isTransientOver(transientTopic, endOffset)) return true
   return (expiresAtMs > 0 && expiresAtMs + EXPIRY_MARGIN_MS <= book.nowMs) || endOffset <= book.beforeOf(rule, kept)
 }

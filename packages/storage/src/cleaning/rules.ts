@@ -48,6 +48,8 @@ export interface SurveyRules {
   readonly rules: readonly RetentionRule[]
   /** The floors of deleted topics, and of policies that have lost topics; none by default. */
   readonly former?: readonly FormerFloor[]
+  /** The floor of transient batches, and the topics with a lower one; see `isTransient`. None by default. */
+  readonly transient?: { readonly before: Offset; readonly kept: readonly KeptTopics[] }
   /**
    * Batches that end above this offset are not cleaned. It is the high watermark, or the begin offset of the older of
    * the two kept snapshots if that is lower. Control batches below it are dead, because the snapshot contains their
@@ -87,6 +89,7 @@ export class RuleBook {
   readonly cleanableTo: Offset
   readonly nowMs: number
   readonly former: FormerFloors
+  readonly transient: SurveyRules['transient']
   /**
    * All filters, whether they compact, and former floors as one string. The facts of batches from an earlier book stay
    * valid if this string is the same.
@@ -107,6 +110,7 @@ export class RuleBook {
     const { rules, former = [], cleanableTo, nowMs } = from
     this.former = new FormerFloors(former)
     this.rules = rules
+    this.transient = from.transient
     // Copied before sorting, because the array may be shared.
     this.#sorted = 'pinned' in from ? from.pinned.slice().sort() : undefined
     const {
@@ -161,6 +165,14 @@ export class RuleBook {
     for (let i = 0, bits = kept; bits !== 0; i++, bits >>>= 1)
       if (bits & 1) before = Math.min(before, found.kept![i]!.before) as Offset
     return before
+  }
+
+  /** Whether a transient batch of the topic is below its floor. */
+  isTransientOver(topic: string, endOffset: Offset): boolean {
+    const { before = 0, kept = [] } = this.transient ?? {}
+    return (
+      endOffset <= before && !kept.some((topics) => endOffset > topics.before && topicMatches(topics.filter, topic))
+    )
   }
 
   /** End of the deleted messages of a rule's topics; 0 for {@link NO_RULE}. */

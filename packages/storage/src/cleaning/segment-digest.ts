@@ -31,6 +31,8 @@ const INITIAL_BATCHES = 64
 const BATCH_ROW_BYTES = 8 + 4 + 4 + 4 + 8 + 8 + 4 + 4 + 1
 /** Memory of the entry of a batch with holes, without its ranges, in bytes. */
 const PRESENT_ENTRY_BYTES = 64
+/** Memory of the topic of a transient batch, without its characters, in bytes. */
+const TRANSIENT_ENTRY_BYTES = 32
 
 /**
  * The facts of every batch in a part of the log, in columns. It contains indexes of rules, so it is valid only as long
@@ -54,12 +56,18 @@ export class SegmentDigest {
   /** For each batch with holes, by its index: the ranges of its remaining records. */
   readonly #present = new Map<number, readonly number[]>()
   #presentBytes = 0
+  /** The topics of the transient batches, by the index of the batch. */
+  readonly #transientTopics: (string | undefined)[] = []
+  #transientBytes = 0
 
   get count(): number {
     return this.#count
   }
   get memoryBytes(): number {
-    return this.#rules.length * BATCH_ROW_BYTES + this.#presentBytes
+    return this.#rules.length * BATCH_ROW_BYTES + this.#presentBytes + this.#transientBytes
+  }
+  get hasTransient(): boolean {
+    return this.#transientBytes > 0
   }
 
   static async of(context: WalkContext, reader: BatchReader, book: RuleBook): Promise<SegmentDigest> {
@@ -89,6 +97,10 @@ export class SegmentDigest {
     this.#compressed[at] = facts.isCompressed ? 1 : 0
     this.#rules[at] = isControl(batch) ? CONTROL : facts.rule
     this.#kept[at] = facts.kept
+    if (facts.transientTopic !== undefined) {
+      this.#transientTopics[at] = facts.transientTopic
+      this.#transientBytes += TRANSIENT_ENTRY_BYTES + facts.transientTopic.length
+    }
     if (hasHoles(batch)) {
       const present = presentRanges(batch)
       this.#present.set(at, present)
@@ -116,6 +128,7 @@ export class SegmentDigest {
       rule: rule === CONTROL ? NO_RULE : rule,
       kept: this.keptAt(at),
       expiresAtMs: this.#expiresAtMs[at]!,
+      transientTopic: this.#transientTopics[at],
     }
   }
   /** Index of the rule for the batch; a negative number if there is none or it is a control batch. */

@@ -9,6 +9,7 @@ import { type RuleTotals, SegmentDigest } from './segment-digest.js'
 interface Entry {
   readonly totals: ReadonlyMap<number, RuleTotals>
   readonly batchBytes: number
+  readonly hasTransient: boolean
   /** The facts of each batch. Dropped if memory is short, and read from the segment again when needed. */
   digest: SegmentDigest | undefined
   /** The live size, computed with the rules that `basis` describes. */
@@ -66,7 +67,7 @@ export class SegmentLedger {
   async weigh(segment: SegmentView, book: RuleBook): Promise<WeighedSegment> {
     const entry = await this.#entry(segment, book)
     const { batchBytes, weighed } = entry
-    const basis = basisOf(segment, entry.totals, book)
+    const basis = basisOf(segment, entry, book)
     if (weighed?.basis === basis && weighed.expiresAtMs + EXPIRY_MARGIN_MS > book.nowMs)
       return {
         segment,
@@ -93,7 +94,13 @@ export class SegmentLedger {
       const digest = await this.#read(segment, book)
       let batchBytes = 0
       for (const { bytes } of digest.totals.values()) batchBytes += bytes
-      entry = { totals: digest.totals, batchBytes, digest: undefined, weighed: undefined }
+      entry = {
+        totals: digest.totals,
+        batchBytes,
+        hasTransient: digest.hasTransient,
+        digest: undefined,
+        weighed: undefined,
+      }
       this.#entries.set(segment.path, entry)
       this.#keep(entry, digest)
     }
@@ -121,16 +128,19 @@ export class SegmentLedger {
 }
 
 /** Everything in the rules that affects what is live in the segment, except time. */
-function basisOf(
-  { baseOffset, endOffset }: SegmentView,
-  totals: ReadonlyMap<number, RuleTotals>,
-  book: RuleBook,
-): string {
+function basisOf({ baseOffset, endOffset }: SegmentView, { totals, hasTransient }: Entry, book: RuleBook): string {
   const clamped = (offset: number) => Math.min(Math.max(offset, baseOffset), endOffset)
   const { count, hash } = book.pinnedWithin(baseOffset, endOffset)
   const floors = [...totals.keys()]
     .filter((rule) => rule !== NO_RULE)
     .map((rule) => [rule, ...floorsOf(book.rules[rule]!).map(clamped)].join(':'))
+  if (hasTransient && book.transient !== undefined) {
+    const lower = book.transient.kept.filter(({ before }) => before < endOffset)
+    floors.push(
+      `${clamped(book.transient.before)}`,
+      ...lower.map(({ filter, before }) => `${filter}:${clamped(before)}`),
+    )
+  }
   const erased = [clamped(book.erasedAt), book.erasedWithin(baseOffset, endOffset)]
   return [clamped(book.cleanableTo), count, hash, ...erased, ...floors].join(' ')
 }

@@ -7,6 +7,7 @@ import {
   producerId,
   RETENTION_DEFAULTS,
   stampLeader,
+  TRANSIENT_TTL_MS,
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
@@ -97,4 +98,38 @@ test('the messages of a deleted topic count for no policy, and its later ones do
     return factsOf(stored, withDeletion).rule
   }
   expect([59, 60].map(ruleAt)).toEqual([NO_RULE, 0])
+})
+
+describe('a transient batch', () => {
+  const transient = { before: offset(50), kept: [{ filter: 'slow/#', before: offset(20) }] }
+  const isDead = (topic: string, at: number, { ageMs = 0, qos = 0, ttlMs = TRANSIENT_TTL_MS } = {}) => {
+    const builder = new BatchBuilder(topic, qos, ttlMs)
+    builder.append({ timestampDeltaMs: 0, key: null, value: 'x', headers: null })
+    const stored = builder.finish(
+      { baseTimestampMs: 1, producerId: producerId(0), producerEpoch: 0, firstSequence: 0 },
+      crc32,
+    )
+    stampLeader(stored, offset(at), epoch(1), 1)
+    const own = new RuleBook({
+      rules: [],
+      transient,
+      pinned: Float64Array.of(10),
+      cleanableTo: offset(100),
+      nowMs: 1 + ageMs,
+    })
+    return isDeadBatch(factsOf(stored, own), own)
+  }
+
+  test('is dead below the floor of its topic, unless it is pinned', () => {
+    expect([isDead('a', 49), isDead('a', 50), isDead('a', 10)]).toEqual([true, false, false])
+    expect([isDead('slow/a', 19), isDead('slow/a', 20)]).toEqual([true, false])
+  })
+
+  test('outlives its time to live by a day, so that the leader can count it as missed', () => {
+    expect([2, 26].map((hours) => isDead('a', 50, { ageMs: hours * 3_600_000 }))).toEqual([false, true])
+  })
+
+  test('is none with another QoS or time to live', () => {
+    expect([isDead('a', 49, { qos: 1 }), isDead('a', 49, { ttlMs: 3_600_000 })]).toEqual([false, false])
+  })
 })

@@ -83,7 +83,7 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   readonly orderBy?: 'none' | 'key' | 'keyOrTopic'
   /**
    * Whether the broker stores the QoS 0 messages of the group's topics, wills included. By default it stores them for
-   * an hour, and with `true` as long as other messages. With `false` the consumer misses them.
+   * up to an hour, and with `true` as long as other messages. With `false` the consumer misses them.
    */
   readonly storeQos0?: boolean
   /**

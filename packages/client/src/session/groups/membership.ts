@@ -244,6 +244,7 @@ export class Membership {
       slots: this.reviewSlots(),
       keepsSlots: true,
       lastDispatchId: this.#lastDispatchId,
+      repeatsResults: true,
     }
   }
 

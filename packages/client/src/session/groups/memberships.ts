@@ -297,7 +297,9 @@ export class Memberships {
     if (PASSING_REFUSALS.has(code)) return true
     this.#asked.delete(requestId)
     const error = new GomqError(code, message)
-    if (asked.what === 'settle') {
+    // The broker had no space for the results, and has waited with this answer until it has.
+    if (asked.what === 'settle' && code === 'DISK_FULL') this.#sendSettlement(asked.entry, asked.settlement)
+    else if (asked.what === 'settle') {
       asked.settlement.finish(() => error)
       this.#sendLeave(asked.entry)
     } else if (asked.what === 'creditReset') asked.entry.membership.handleRecalled()
@@ -399,11 +401,13 @@ export class Memberships {
     if (entry.isOpen) this.#sendProgress(entry.membership)
     const { membership } = entry
     if (!entry.isOpen) return
-    for (const settlement of membership.takeSettlements()) {
-      const requestId = this.#port.nextRequestId()
-      this.#asked.set(requestId, { what: 'settle', entry, settlement, sentMs: membership.knownMs })
-      this.#port.send(settlePacket(settlement, membership.id, requestId, this.#port.messageBytesMax))
-    }
+    for (const settlement of membership.takeSettlements()) this.#sendSettlement(entry, settlement)
+  }
+
+  #sendSettlement(entry: Entry, settlement: Settlement): void {
+    const [{ membership }, requestId] = [entry, this.#port.nextRequestId()]
+    this.#asked.set(requestId, { what: 'settle', entry, settlement, sentMs: membership.knownMs })
+    this.#port.send(settlePacket(settlement, membership.id, requestId, this.#port.messageBytesMax))
   }
 
   #sendStarts(entry: Entry): void {

@@ -352,6 +352,12 @@ export class HttpLeases {
     return this.#port.messages().isCancelled(offset) ? cancelled(this.#port.name) : undefined
   }
 
+  /** Like {@link extend}, while a result waits for disk space. Its handler has ended, so no time limit applies. */
+  keepForResult(lease: Lease, nowMs: number): void {
+    lease.extraMs = Number.POSITIVE_INFINITY
+    this.extend(lease, undefined, nowMs)
+  }
+
   /** Whether {@link settle} would count `done` now. A lease that has lapsed may begin again. */
   mayFinish(receipt: Receipt, holder: Holder, written: OutcomeReport['written']): boolean {
     const messages = this.#port.messages()

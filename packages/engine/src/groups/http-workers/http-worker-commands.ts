@@ -167,7 +167,10 @@ export class HttpWorkerCommands {
     this.#forEach(worker.principal, receipts, step, then)
   }
 
-  /** Settles messages. The same request may be sent again, and has the same answer. */
+  /**
+   * Settles messages. The same request may be sent again, and has the same answer. If a result does not fit on the
+   * disk, its lease is extended, the other items count, and the answer is an error that asks for the request again.
+   */
   settle(
     worker: Worker,
     items: readonly Settlement[],
@@ -177,6 +180,7 @@ export class HttpWorkerCommands {
     const { delivery, jobPort } = this.#context
     delivery.nowMs = nowMs
     const holder = holderOf(worker)
+    let mustRepeat = false
     const step: ReceiptStep = (coordinator, receipt, index, onNoted) => {
       const item = items[index]!
       const { mayBeLate, written, log, cost } = item
@@ -189,16 +193,24 @@ export class HttpWorkerCommands {
           `wholeTenant needs a ${nounsOf(coordinator.name).group} with tenants; use wholeGroup`,
         )
       }
+      const result = item.result && { ...item.result, offset: receipt.offset }
+      if (result && coordinator.messages.jobs.admitResults([result]) === undefined) {
+        const lease = coordinator.httpLeases.findToExtend(receipt, holder)
+        if (lease !== undefined) coordinator.httpLeases.keepForResult(lease, delivery.nowMs)
+        if (mayBeLate || coordinator.httpLeases.mayFinish(receipt, holder, written)) {
+          mustRepeat = true
+          return void onNoted()
+        }
+      }
       if (log !== undefined && coordinator.httpLeases.findToExtend(receipt, holder))
         this.#reports.addLines(coordinator.name, receipt.offset, log)
-      const result = item.result && { ...item.result, offset: receipt.offset }
       if (result && jobPort.changes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
       const report = { outcome, mayBeLate, written, cost, results: result && [result] }
       return coordinator.httpLeases.settle(receipt, report, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)
     const pauses = items.some((item) => item.pauses != null)
-    this.#forEach(worker.principal, receipts, step, then, { pauses })
+    this.#forEach(worker.principal, receipts, step, (errors) => then(mustRepeat ? resultWaits() : errors), { pauses })
   }
 
   /**
@@ -347,6 +359,15 @@ function mayHoldLeases(): GomqError {
   return new GomqError(
     'UNAVAILABLE',
     'the broker has stopped leading, and the request may hold leases; send it again with the same key',
+  )
+}
+
+/** Workers repeat a request after the status 503, which `DISK_FULL` does not have. */
+function resultWaits(): GomqError {
+  return new GomqError(
+    'UNAVAILABLE',
+    'the disk of the broker has no space for a result; its lease is extended, so send the request again in a second',
+    { subcode: 'RESULT_WAITS' },
   )
 }
 

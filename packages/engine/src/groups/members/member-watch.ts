@@ -61,8 +61,8 @@ export class MemberWatch {
   }
 
   /** For how long a member with messages has been silent, in ms. */
-  silentMsOf({ connection, servedMs }: Member, nowMs: number): number {
+  silentMsOf({ connection, servedMs, excusedMs }: Member, nowMs: number): number {
     const silentMs = this.#context.options.outbox.silentMs?.(connection.id) ?? Number.POSITIVE_INFINITY
-    return Math.min(nowMs - Math.max(connection.lastHeardMs, servedMs), silentMs)
+    return Math.min(nowMs - Math.max(connection.lastHeardMs, servedMs, excusedMs), silentMs)
   }
 }

@@ -46,6 +46,8 @@ export class Member {
   readonly returnsRevoked: boolean
   /** See `JoinPacket.answersRecalls`. */
   readonly answersRecalls: boolean
+  /** See `JoinPacket.repeatsResults`. */
+  readonly repeatsResults: boolean
   /** The numbers of recalls so far. */
   readonly recalls = { asked: 0, answered: 0 }
   /** Undefined: the member has not reported its clock. */
@@ -85,6 +87,8 @@ export class Member {
    * whichever is later.
    */
   servedMs: number = 0
+  /** When the member last waited for space for its results. It need not send anything meanwhile. */
+  excusedMs: number = 0
   /** When the member last settled messages, in ms. */
   settledMs: number = Number.NEGATIVE_INFINITY
   /** Undefined until the member gets a suspect of a crash. */
@@ -128,6 +132,7 @@ export class Member {
     this.isSubscriber = join.isSubscriber ?? false
     this.returnsRevoked = join.returnsRevoked ?? false
     this.answersRecalls = join.answersRecalls ?? false
+    this.repeatsResults = join.repeatsResults ?? false
     this.process = join.process ?? undefined
     this.slots = join.slots ?? undefined
     this.#keepsSlots = join.keepsSlots ?? false

@@ -1,4 +1,4 @@
-import { baseOffsetOf, HEADER_BYTES, isExpired, nextOffsetOf } from '@gomq/protocol'
+import { baseOffsetOf, HEADER_BYTES, isExpired, isTransient, nextOffsetOf } from '@gomq/protocol'
 import { offsetsOf } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { JobsOfGroup } from '../../job-table/job-port.js'
@@ -20,9 +20,11 @@ export interface MessageExpiryPort {
 /** Reports which messages a group may no longer deliver. */
 export class MessageExpiry {
   readonly #port: MessageExpiryPort
+  readonly #group: string
   readonly #jobs: JobsOfGroup
 
-  constructor(port: MessageExpiryPort, jobs: JobsOfGroup) {
+  constructor(port: MessageExpiryPort, group: string, jobs: JobsOfGroup) {
+    this.#group = group
     this.#port = port
     this.#jobs = jobs
   }
@@ -33,6 +35,8 @@ export class MessageExpiry {
     const hasExpired = this.#hasExpired(batch, context.delivery.nowMs)
     if (!hasExpired && !context.isRemoved(topic, batch)) return false
     if (hasExpired) this.#port.roster.handleTaken(nextOffsetOf(batch) - baseOffsetOf(batch))
+    if (hasExpired && isTransient(batch) && !context.isRemoved(topic, batch))
+      context.countExpired(this.#group, topic, batch)
     // A job that the group has passed ends or runs only when a record says so.
     if (this.#jobs.hasOpen(baseOffsetOf(batch), nextOffsetOf(batch))) {
       this.#port.handleProgress()

@@ -47,7 +47,13 @@ export class DiskAllowance {
 
   /** Called when the disk has space again. */
   handleDiskSpace(): void {
+    this.#allowanceBytesMin = 0
     this.#setOverdrawn(0)
+  }
+
+  /** Whether the bytes fit into the part of the overdraft that counts as allowance. */
+  hasMinimumFor(bytes: number): boolean {
+    return this.#overdrawnBytes + bytes <= this.#allowanceBytesMin
   }
 
   /** Takes the bytes out of the allowance. @returns false if they do not fit, and nothing was taken */

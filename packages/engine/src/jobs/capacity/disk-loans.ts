@@ -1,8 +1,7 @@
-import type { JobResult } from '@gomq/protocol'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { Hold } from '../../job-table/job-port.js'
-import { type DiskCredit, isSmallResult } from '../../log/disk-reserve.js'
+import type { DiskCredit } from '../../log/disk-reserve.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { Timed } from '../../time/timed.js'
 import { DiskAllowance, OVERDRAWN } from './disk-allowance.js'
@@ -41,8 +40,8 @@ const OVERDRAWING: readonly Fact[] = ['disk/branches', 'disk/leaves', 'output']
  * much (docs/decisions/0114).
  *
  * All jobs share an _allowance_. Beyond it, a running job finishes out of an _overdraft_, and jobs like it wait until
- * there is an allowance again. A result is always stored. Only running jobs can free a disk that their own
- * backlog has filled, so a kind that may free the disk goes on while its output is refused.
+ * there is an allowance again. Only running jobs can free a disk that their own backlog has filled, so a kind that may
+ * free the disk goes on while its output is refused. `ResultLoans` decides about results.
  */
 export class DiskLoans implements Timed {
   readonly allowance: DiskAllowance
@@ -59,6 +58,8 @@ export class DiskLoans implements Timed {
   #missingBytes = Number.POSITIVE_INFINITY
   /** What the messages of the held-back jobs take in the log. */
   #heldBytes = 0
+  /** Until then results wait for space, and new ones must not take it. */
+  #resultsWaitUntilMs = 0
   /** In a shortage, when held-back jobs get a try. Before one, when the loans of earlier leaders end. */
   nextDeadlineMs: number | undefined
 
@@ -105,7 +106,8 @@ export class DiskLoans implements Timed {
     }
     this.#missingBytes = credit.missingBytes ?? Number.POSITIVE_INFINITY
     this.allowance.handleCredit(credit, spareBytes)
-    if (credit.allowanceBytes > 0) this.#forgive(OVERDRAWING)
+    if (credit.allowanceBytes > 0 && this.#context.delivery.nowMs >= this.#resultsWaitUntilMs)
+      this.#forgive(OVERDRAWING)
   }
 
   /** False if the group holds back no job. */
@@ -137,11 +139,11 @@ export class DiskLoans implements Timed {
     return this.holdOf(job) === 'disk' && this.allowance.overdraw(bytes)
   }
 
-  /** Counts the bytes of a result. It is stored in any case, since its job cannot run again for free. */
-  lendToResult(job: Job, { value }: JobResult): void {
-    if (this.#sinceMs === undefined || isSmallResult(value) || this.allowance.take(value!.byteLength)) return
+  /** Holds back the jobs like one whose result exceeds the allowance. @param waits  whether it does not fit at all */
+  holdLike(job: Job, waits = false): void {
     this.#note(job.attributes.group, this.#kindOf(job), roleOf(job))
-    this.allowance.overdraw(value!.byteLength, Number.POSITIVE_INFINITY)
+    if (waits) this.#resultsWaitUntilMs = this.#context.delivery.nowMs + UNSURE_MS
+    if (this.#sinceMs === undefined) this.nextDeadlineMs = this.#resultsWaitUntilMs
   }
 
   /** Called when a job is done, before its run is stored as ended. @param startedMs  by this leader's knowledge */

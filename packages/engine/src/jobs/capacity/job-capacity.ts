@@ -15,6 +15,7 @@ import { SparedJobs } from '../maintenance/spared-jobs.js'
 import { DiskLoans } from './disk-loans.js'
 import { FollowUpCapacity, type JobSender } from './follow-up-capacity.js'
 import { LoanBook } from './loan-book.js'
+import { ResultLoans } from './result-loans.js'
 import { StartedCapacity } from './started-capacity.js'
 
 /** How deep into the reserve these may go. */
@@ -24,7 +25,7 @@ const DEPTH_MAX = { history: 1 / 8, smallerBacklogs: 1 / 2 }
 const WARNING_GROWTH = 1.25
 
 /** What decides which jobs wait for capacity. */
-export type JobReserves = Pick<JobCapacity, 'started' | 'disk'>
+export type JobReserves = Pick<JobCapacity, 'started' | 'disk' | 'results'>
 
 /** The new jobs of one request. */
 export interface JobsToBook extends JobSender {
@@ -53,6 +54,7 @@ export class JobCapacity {
   readonly spared: SparedJobs
   readonly started: StartedCapacity
   readonly disk: DiskLoans
+  readonly results: ResultLoans
   readonly loans: LoanBook
   readonly #context: EngineContext
   readonly #parents: JobParents
@@ -70,6 +72,7 @@ export class JobCapacity {
     this.loans = new LoanBook(context)
     this.started = new StartedCapacity(context, groups, this.spared, this.loans)
     this.disk = new DiskLoans(context, groups, this.loans)
+    this.results = new ResultLoans(context, this.disk)
     this.#followUps = new FollowUpCapacity(context, groups, this.#pending, this.spared.held)
     this.#parents = parents
     this.#capacity = context.budget.capacities.jobs

@@ -91,7 +91,7 @@ export class PacketAcks implements Acks {
     )
   }
 
-  /** @throws GomqError NO_SUCH_SUBSCRIPTION, MESSAGE_REASSIGNED, JOB_CANCELLED */
+  /** @throws GomqError NO_SUCH_SUBSCRIPTION, MESSAGE_REASSIGNED, JOB_CANCELLED, DISK_FULL */
   #held({ subscriptionId, messages }: TransactionAck, isSuspension: boolean): HeldMessages {
     const membership = this.#membershipOf(subscriptionId)
     if (membership === undefined)
@@ -118,6 +118,11 @@ export class PacketAcks implements Acks {
         `the ${message} at offset ${cancelled} is cancelled; nothing of the transaction is stored`,
       )
     const { results } = this.#packet
+    if (!isSuspension && results && coordinator.messages.jobs.admitResults(results) === undefined)
+      throw new GomqError(
+        'DISK_FULL',
+        'the disk of the broker is nearly full, and has no space for the result; nothing of the transaction is stored',
+      )
     const outcome = isSuspension ? OUTCOMES.suspended : OUTCOMES.done
     return {
       coordinator,

@@ -16,12 +16,17 @@ export interface RetentionRules {
   readonly rules: readonly RetentionRule[]
   /** The floors of deleted topics, and of policies that have lost topics; missing: none. */
   readonly former?: readonly FormerFloor[]
+  /** The floor of transient batches; missing: it has not risen. */
+  readonly transient?: PolicyFloor
   /** Changes with the policies. The result of a survey with an old version is ignored. */
   readonly version: number
 }
 
 /** The committed policies and their floors. They are the same on every broker that has applied the same log. */
-export function retentionRulesOf({ policies }: Pick<CommittedState, 'policies'>): RetentionRules {
+export function retentionRulesOf({
+  policies,
+  transient,
+}: Pick<CommittedState, 'policies'> & Partial<Pick<CommittedState, 'transient'>>): RetentionRules {
   const rules = [...policies.values()].map(({ policy, floor, deletedBefore, compactsSince }) => ({
     policy,
     ...floor,
@@ -29,7 +34,12 @@ export function retentionRulesOf({ policies }: Pick<CommittedState, 'policies'>)
     ...(compactsSince && { compactsSince }),
   }))
   const { former = [], version } = policies
-  return { rules, ...(former.length > 0 && { former }), version }
+  return {
+    rules,
+    ...(former.length > 0 && { former }),
+    ...(transient?.floor.before ? { transient: transient.floor } : {}),
+    version,
+  }
 }
 
 /** Offsets of messages that are kept, regardless of the floors. */

@@ -154,7 +154,7 @@ describe('results', () => {
     expect([bench.kept, bench.reasonOf(2)]).toEqual([[1, 4], 'disk'])
   })
 
-  test('of running jobs are kept also beyond the overdraft', () => {
+  test('of running jobs are kept also beyond the overdraft, as long as they fit', () => {
     const bench = new FullBench([...jobs(5), parentOf(upTo(5))]).check(0)
     for (const handed of upTo(5).map(() => bench.next()!)) bench.returnLarge(handed)
     bench.commitAll()

@@ -73,7 +73,8 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
         const { outage, state, logFault } = broker
         const isDetailed = maySeeDetails(request)
         // On a full disk not even acknowledgements are stored.
-        if (outage !== undefined && broker.disk.isFull) return sendProblem(reply, 'DISK_FULL', outage.reason, 503)
+        if (broker.disk.isFull)
+          return sendProblem(reply, 'DISK_FULL', outage?.reason ?? 'the disk of the broker is full', 503)
         if (broker.isUnfit)
           return sendProblem(reply, 'UNAVAILABLE', isDetailed ? logFault! : "the disk fails; the broker's log says how")
         if (outage?.publishes === 'waiting')
@@ -88,8 +89,8 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
           return sendProblem(
             reply,
             'UNAVAILABLE',
-            broker.disk.isFull || statsOf(broker).isDiskSlow
-              ? 'the broker is not in sync, because its disk is full or slow'
+            statsOf(broker).isDiskSlow
+              ? 'the broker is not in sync, because its disk is slow'
               : 'the broker is not in sync yet: it still copies the log, or compacts its copy',
           )
         if (outage === undefined)

@@ -20,6 +20,8 @@ import {
 const MISSING_GROUPS_MAX = 1_000
 /** A publish that takes longer is slow. It is a bound of the histogram. */
 const SLOW_SEC = 0.5
+/** The alerts of the disk name a subscription that has been away for so many milliseconds. */
+const ABSENT_MS = 3_600_000
 
 /** An alert of a group or subscription. */
 export interface ReaderAlert {
@@ -149,6 +151,8 @@ export class AlertMonitor {
       certificateEndMs: this.#certificates?.endMs,
       publishes: { all: recent('all', seconds?.count), slow: recent('slow', seconds?.countAbove(SLOW_SEC)) },
       expired: this.#losses.of('expired', stats.expiredSubscriptions ?? 0, nowMs),
+      absentReader: () =>
+        this.#broker.state === 'serving' ? this.#broker.listing.absentReader(nowMs - ABSENT_MS) : undefined,
       droppedEarly: this.#losses.of('dropped', stats.jobsDroppedEarly ?? 0, nowMs),
     }
   }

@@ -1,6 +1,6 @@
 import { durationText, type Trouble } from '@gomq/api'
 import type { ClusterStatus, Outage } from '@gomq/cluster'
-import type { JobsView } from '@gomq/engine'
+import type { AbsentReader, JobsView } from '@gomq/engine'
 import { isOfQueue, isUnplannedWait } from '@gomq/protocol'
 import type { Stats } from '../../../measuring/stats.js'
 import { BEHIND_SEC, type SubscriptionWait } from '../clients/subscription-waits.js'
@@ -34,6 +34,8 @@ export interface BrokerFacts {
   readonly expired: number
   /** Finished jobs that were removed for lack of capacity within the last hour. */
   readonly droppedEarly: number
+  /** The absent subscription that holds back a policy most. It costs a pass over all subscriptions. */
+  absentReader?(): AbsentReader | undefined
 }
 
 /** What the rules know of a group. */
@@ -82,10 +84,10 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     alert: 'GomqPublishesRefused',
     subject: 'disk',
     isCritical: true,
-    textOf: ({ outage, stats }) =>
-      stats.isDiskLow === 1 &&
-      outage?.publishes === 'refused' &&
-      `${outage.reason}; jobs whose results do not fit wait until then`,
+    textOf: (facts) =>
+      facts.stats.isDiskLow === 1 &&
+      facts.outage?.publishes === 'refused' &&
+      `${facts.outage.reason}; jobs whose results do not fit wait until then${absentReaderText(facts)}`,
   },
   {
     kind: 'noFailover',
@@ -135,14 +137,14 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     alert: 'GomqDiskFullSoon',
     subject: 'disk',
     forMs: 30 * MINUTE_MS,
-    textOf: ({ stats }) => lastsText(stats, 0, DAY_MS),
+    textOf: (facts) => lastsText(facts, 0, DAY_MS),
   },
   {
     kind: 'diskLastsDays',
     alert: 'GomqDiskLastsDays',
     subject: 'disk',
     forMs: 6 * HOUR_MS,
-    textOf: ({ stats }) => lastsText(stats, DAY_MS, 14 * DAY_MS),
+    textOf: (facts) => lastsText(facts, DAY_MS, 14 * DAY_MS),
   },
   {
     kind: 'archive',
@@ -237,7 +239,7 @@ export const GROUP_RULES: readonly AlertRule<GroupFacts>[] = [
     textOf: ({ view: { missed }, nowMs }) =>
       missed !== undefined &&
       nowMs - missed.atMs < HOUR_MS &&
-      `has missed ${counted(missed.count, 'message')}, which a policy removed`,
+      `has missed ${counted(missed.count, 'message')}, which the broker removed before their delivery`,
   },
   {
     kind: 'jobsExpired',
@@ -342,9 +344,20 @@ function andWaiting(text: string, { view, lag, lagMin, isLagExact }: GroupFacts)
   return lagMin + view.waiting > 0 && `${text}, and ${isLagExact ? '' : 'up to '}${waits}`
 }
 
-function lastsText({ diskLastsSec }: Stats, fromMs: number, toMs: number): string | false {
-  const lastsMs = 1000 * (diskLastsSec ?? Number.POSITIVE_INFINITY)
-  return lastsMs >= fromMs && lastsMs < toMs && `at the present rate the disk lasts ${spanText(lastsMs)}`
+function lastsText(facts: BrokerFacts, fromMs: number, toMs: number): string | false {
+  const lastsMs = 1000 * (facts.stats.diskLastsSec ?? Number.POSITIVE_INFINITY)
+  return (
+    lastsMs >= fromMs &&
+    lastsMs < toMs &&
+    `at the present rate the disk lasts ${spanText(lastsMs)}${absentReaderText(facts)}`
+  )
+}
+
+function absentReaderText({ absentReader, nowMs }: BrokerFacts): string {
+  const reader = absentReader?.()
+  if (reader === undefined) return ''
+  const { name, clientId, policy, closedAtMs } = reader
+  return `; the policy ${policy} keeps messages for the subscription ${name} of the client ${clientId}, which has been away for ${spanText(nowMs - closedAtMs)}`
 }
 
 function nounOf({ name }: GroupFacts['view']): string {

@@ -1,0 +1,91 @@
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { connect } from '@gomq/client'
+import { expect, type TestContext, test } from 'vitest'
+import { PREVIOUS } from '../../../releases/versions.js'
+import { SmallDisk } from '../../support/faults/small-disk.js'
+import { BrokerProcess } from '../../support/processes/broker-process.js'
+import { Version } from '../../support/scenarios/version.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
+import { until } from '../../support/until.js'
+import { type Step, startScriptWorker, WORKER_KINDS } from '../../support/workers/worker-kinds.js'
+import { skipWithoutPython } from '../../support/workers/worker-process.js'
+
+skipWithoutPython()
+
+/** The results together are larger than the disk. */
+const [JOBS, RESULT_LENGTH, DISK_MIB] = [12, 1_500_000, 16]
+
+/**
+ * Lets all jobs end at once, waits until the disk is full, and removes finished jobs until none is left.
+ * @param start  starts a worker, and returns a function that counts the handlers which have begun
+ */
+async function floodAndRemove(
+  context: TestContext,
+  start: (broker: BrokerProcess, gate: string) => Promise<() => number>,
+) {
+  const mounted = SmallDisk.mount(DISK_MIB)
+  using disk = typeof mounted === 'string' ? context.skip(mounted) : mounted
+  await using broker = await BrokerProcess.start({
+    dataDirectory: join(disk.path, 'data'),
+    args: ['--segment-bytes', '2MiB', '--disk-reserve-bytes', '8MiB', '--clean-interval-ms', '200'],
+  })
+  await using mq = await connect(broker.url)
+  const queue = mq.queue<Step[], string>('documents')
+  const gate = join(temporaryDirectory(), 'gate')
+  const script: Step[] = [
+    ['say', 'begun'],
+    ['wait', gate],
+    ['returnLong', RESULT_LENGTH],
+  ]
+  const jobs = await queue.addAll(Array.from({ length: JOBS }, () => ({ value: script })))
+  const begun = await start(broker, gate)
+  await expect.poll(begun).toBe(JOBS)
+  writeFileSync(gate, '')
+
+  await expect
+    .poll(() =>
+      mq
+        .queue('mails')
+        .add('hello')
+        .catch(({ code }) => code),
+    )
+    .toBe('DISK_FULL')
+  const left = new Set(jobs)
+  const removeDone = async () => {
+    expect(disk.freeBytes).toBeGreaterThan(2 * 1024 * 1024)
+    for (const job of left) {
+      if ((await job.status()).state !== 'done') continue
+      expect((await job.result()).length).toBe(RESULT_LENGTH)
+      await job.remove()
+      left.delete(job)
+    }
+    return left.size
+  }
+  expect(await removeDone(), 'some results wait').toBeGreaterThan(0)
+  await expect.poll(removeDone, { interval: 200 }).toBe(0)
+  await expect.poll(() => mq.queue('mails').add('hello')).toHaveProperty('id')
+  expect(begun()).toBe(JOBS)
+}
+
+test.for(WORKER_KINDS)('%s keeps the results that do not fit, until removals free the disk', (kind, context) =>
+  floodAndRemove(context, async (broker) => {
+    const worker = startScriptWorker(kind, { brokers: [broker], queue: 'documents', concurrency: JOBS, processes: 1 })
+    return () => worker.stdout.split('begun').length - 1
+  }),
+)
+
+test(`a worker of ${PREVIOUS} does so too`, (context) =>
+  floodAndRemove(context, async (broker, gate) => {
+    const client = await new Version(PREVIOUS).installation.client()
+    const mq = await client.connect(broker.url)
+    context.onTestFinished(() => mq.close({ timeoutMs: 1 }).catch(() => {}))
+    let begun = 0
+    const handle = async () => {
+      begun++
+      await until('the gate is open', async () => existsSync(gate))
+      return 'x'.repeat(RESULT_LENGTH)
+    }
+    mq.queue('documents').work(handle, { concurrency: JOBS })
+    return () => begun
+  }))
