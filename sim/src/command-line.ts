@@ -29,6 +29,7 @@ export interface RunOptions {
   readonly hasQueue: boolean
   readonly hasCharges?: boolean
   readonly hasShortages?: boolean
+  readonly hasFlood?: boolean
   readonly hasFailingDisk?: boolean
   readonly hasEtcdOutage?: boolean
   readonly drill: DrillName | undefined
@@ -59,6 +60,7 @@ interface Values {
   readonly queue?: boolean
   readonly charges?: boolean
   readonly shortages?: boolean
+  readonly flood?: boolean
   readonly failingDisk?: boolean
   readonly etcdOutage?: boolean
   readonly drill?: DrillName
@@ -146,6 +148,20 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
       ).conflicts(['queue', 'drill', 'etcdOutage', 'failingDisk', 'ungoverned', 'upgrade', 'restore', 'archive']),
     )
     .addOption(
+      new Option('--flood', 'Fill small disks with QoS 0, results, output and checkpoints.').conflicts([
+        'shortages',
+        'queue',
+        'charges',
+        'ungoverned',
+        'drill',
+        'upgrade',
+        'restore',
+        'archive',
+        'failingDisk',
+        'etcdOutage',
+      ]),
+    )
+    .addOption(
       new Option('--shortages', 'Run a queue with little memory and full disks, and restart its brokers.').conflicts([
         'queue',
         'charges',
@@ -199,6 +215,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     hasQueue: command.opts<Values>().queue ?? false,
     ...(command.opts<Values>().charges && { hasCharges: true }),
     ...(command.opts<Values>().shortages && { hasShortages: true }),
+    ...(command.opts<Values>().flood && { hasFlood: true }),
     ...(command.opts<Values>().failingDisk && { hasFailingDisk: true }),
     ...(command.opts<Values>().etcdOutage && { hasEtcdOutage: true }),
     drill,

@@ -40,6 +40,7 @@ import { checkRestored } from './restore-checker.js'
 import { Restorer } from './restorer.js'
 import { Deployment } from './schedules/deployment.js'
 import { isRun } from './schedules/run-name.js'
+import { FLOOD_BROKER_OPTIONS, Flood } from './shortage/flood.js'
 import { Shortage } from './shortage/shortage.js'
 import { SHORTAGE_BROKER_OPTIONS, shortagePlan } from './shortage/shortage-plan.js'
 import type { Site } from './site.js'
@@ -108,6 +109,8 @@ export interface SimulationOptions {
   readonly hasCharges?: boolean
   /** Whether a queue with little memory and full disks takes the place of all clients and other faults. */
   readonly hasShortages?: boolean
+  /** Whether clients that fill small disks take the place of all others, and of other faults. */
+  readonly hasFlood?: boolean
   /** Whether one disk of a cluster hangs or rots after the other faults; false by default. */
   readonly hasFailingDisk?: boolean
   /** Whether all brokers of a cluster lose etcd after the other faults. */
@@ -171,7 +174,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const hasGroupJobs = isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1
   const plan = options.hasShortages ? shortagePlan(seed, brokers) : undefined
   const shared = {
-    brokerOptions: plan && SHORTAGE_BROKER_OPTIONS,
+    brokerOptions: options.hasFlood ? FLOOD_BROKER_OPTIONS : plan && SHORTAGE_BROKER_OPTIONS,
     addresses,
     witness,
     plant,
@@ -236,6 +239,11 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     else if (options.diskScript === 'damaged replay') await damageAheadOfReplay(world, site, run)
     else await new WeakDisks(world, site, run).play(options.diskScript)
     return result()
+  }
+  if (options.hasFlood) {
+    const flood = new Flood(world, site, run, seed)
+    await flood.play()
+    return { ...result(), counts: { ...flood.counts, events: clock.events } }
   }
   if (plan !== undefined) {
     const shortage = new Shortage(world, site, run, plan)
