@@ -66,11 +66,11 @@ test("the dry run of a topic's deletion counts its delayed messages", async () =
   expect((await admin(mq).topics.delete('later', { dryRun: true })).deadBytes).toBeGreaterThan(50)
 })
 
-test('a user cannot read denied topics as dead letters in a topic of its own', async () => {
+test('a user cannot read topics that it only administers as dead letters in a topic of its own', async () => {
   const { url } = await embeddedBroker()
   await admin(url).users.add(ROOT.name, { password: ROOT.password, administer: ['#'] })
   const root = admin(url, { username: ROOT.name, password: ROOT.password })
-  const permissions = { administer: ['m/#'], subscribe: ['m/#', 'out'], publish: ['out'], deny: ['m/private'] }
+  const permissions = { administer: ['m/#'], subscribe: ['m/open', 'out'], publish: ['out'] }
   const { password } = await root.users.add('ann', permissions)
   const { groups } = admin(url, { username: 'ann', password: password! })
   const refused = { code: 'NOT_AUTHORIZED' }
