@@ -14,7 +14,7 @@ import { skipWithoutPython } from '../../support/workers/worker-process.js'
 skipWithoutPython()
 
 /** The results together are larger than the disk. */
-const [JOBS, RESULT_LENGTH, DISK_MIB] = [12, 1_500_000, 16]
+const [JOBS, RESULT_LENGTH, DISK_MIB] = [12, 550_000, 6]
 
 /**
  * Lets all jobs end at once, waits until the disk is full, and removes finished jobs until none is left.
@@ -28,7 +28,7 @@ async function floodAndRemove(
   using disk = typeof mounted === 'string' ? context.skip(mounted) : mounted
   await using broker = await BrokerProcess.start({
     dataDirectory: join(disk.path, 'data'),
-    args: ['--segment-bytes', '2MiB', '--disk-reserve-bytes', '8MiB', '--clean-interval-ms', '200'],
+    args: ['--segment-bytes', '1MiB', '--disk-reserve-bytes', '3MiB', '--clean-interval-ms', '200'],
   })
   await using mq = await connect(broker.url)
   const queue = mq.queue<Step[], string>('documents')
@@ -53,7 +53,7 @@ async function floodAndRemove(
     .toBe('DISK_FULL')
   const left = new Set(jobs)
   const removeDone = async () => {
-    expect(disk.freeBytes).toBeGreaterThan(2 * 1024 * 1024)
+    expect(disk.freeBytes).toBeGreaterThan(768 * 1024)
     for (const job of left) {
       if ((await job.status()).state !== 'done') continue
       expect((await job.result()).length).toBe(RESULT_LENGTH)
