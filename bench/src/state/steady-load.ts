@@ -53,7 +53,7 @@ export async function steadyLoad(context: StateContext): Promise<Row[]> {
     const [minute, samples] = [(row * context.minutes) / ROWS, [] as number[]]
     do samples.push(await sleep(SAMPLE_MS).then(() => usageOf([broker.pid]).rssBytes))
     while (performance.now() - startMs < minute * 60_000)
-    const mean = mibOf(Math.sumPrecise(samples) / samples.length)
+    const mean = mibOf(samples.reduce((sum, bytes) => sum + bytes) / samples.length)
     rows.push({ minute, ...counts, 'mean MiB': mean, 'peak MiB so far': mibOf(usageOf([broker.pid]).rssBytesMax) })
     context.onProgress(`${mean} MiB`, row / ROWS)
   }

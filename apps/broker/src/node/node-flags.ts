@@ -56,8 +56,8 @@ export function missingFrom(
  *   as part of it once they have survived two young collections. Without the flag, V8 would mark the whole old
  *   generation 13 times a second at a load of 170 MB/s.
  *
- * Garbage costs resident memory, in the cleaner's thread too. So with little memory both sizes are smaller, and the old
- * generation grows by only a fifth between two collections, in place of up to four times.
+ * Garbage costs resident memory. So with little memory both sizes are smaller, the old generation grows by only a fifth
+ * between two collections in place of up to four times, and the cleaner's thread may collect its own garbage.
  */
 function flagsFor(memoryBytes: number): string[] {
   const sizes =
@@ -67,6 +67,7 @@ function flagsFor(memoryBytes: number): string[] {
           `--max-semi-space-size=${memoryBytes < 512 * MIB ? 4 : 8}`,
           '--initial-old-space-size=64',
           '--heap-growing-percent=20',
+          '--expose-gc',
         ]
   const collector = ['--no-parallel-scavenge', ...sizes]
   return ['--disable-sigusr1', ...(Number(process.versions.node.split('.')[0]) > TRIED_MAJOR_MAX ? [] : collector)]

@@ -8,6 +8,7 @@ const SMALL = [
   '--max-semi-space-size=4',
   '--initial-old-space-size=64',
   '--heap-growing-percent=20',
+  '--expose-gc',
 ]
 
 function missing(start: Partial<Start>, containerMib = Number.POSITIVE_INFINITY) {
