@@ -245,7 +245,9 @@ class Attempt:
                     # A supervisor that signals all processes also ends the handler's programs.
                     if self._is_closing() and not self.runs_once:
                         self.decide(HANDED_OVER)
-                case Decision(outcome):
+                case Decision(outcome, follows_refusal):
+                    if follows_refusal:
+                        self._overrule(outcome)
                     self.decide(outcome)
                 case Chunk(chunk):
                     self._steps.append(chunk)

@@ -193,11 +193,12 @@ class BaseJob(Generic[_Done, _Value]):
         text = 'the handler has called nack' if reason is None else str(reason)[:_LOG_LINE_LENGTH_MAX]
         failure = failure_of(reason) if isinstance(reason, BaseException) else {'outcome': 'retry', 'reason': text}
         delay = None if delay_ms is None else round(milliseconds(delay_ms))
-        return self._tell(Decision({**failure, 'delayMs': delay, 'lacksRoom': None}))
+        return self._tell(Decision({**failure, 'delayMs': delay, 'lacksRoom': None}, bool(self._refusals)))
 
     def fail(self, reason: object) -> _Done:
         """Makes the job dead, even if it has attempts left. Return after this call."""
-        return self._tell(Decision({'outcome': 'dead', 'reason': str(reason)[:_LOG_LINE_LENGTH_MAX]}))
+        death = {'outcome': 'dead', 'reason': str(reason)[:_LOG_LINE_LENGTH_MAX]}
+        return self._tell(Decision(death, bool(self._refusals)))
 
     def _done(self, answer: Future[Any] | None) -> _Done:
         raise NotImplementedError

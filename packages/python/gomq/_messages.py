@@ -41,6 +41,7 @@ class Charge:
 @dataclass
 class Decision:
     outcome: Outcome
+    follows_refusal: bool = False
 
 
 Report = Begun | Signalled | Chunk | Line | Progress | Charge | Decision

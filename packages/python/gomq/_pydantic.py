@@ -54,7 +54,7 @@ def _leaves_of(value: Any) -> Iterator[object]:
         names = vars(value) if has_fields(type(value)) else [each.name for each in dataclasses.fields(value)]
         yield from _leaves_of([getattr(value, name) for name in names])
     else:
-        yield value
+        yield value.get_secret_value() if hasattr(value, 'get_secret_value') else value
 
 
 def _as_input(value: Any, plain: Any, is_sparse: bool) -> Any:

@@ -269,7 +269,9 @@ class RefusalTest(unittest.TestCase):
             files: dict[str, list[bytes]] = {}
             logo: pydantic.Base64Bytes = b''
             text: str = ''
+            secret: pydantic.SecretBytes | None = None
 
+        self.assertRaises(gomq.InvalidValueError, restored, {'secret': 'JVBERg=='}, Mail, 'x', True)
         plain = {'files': {'a': ['JVBERg==']}}
         self.assertRaisesRegex(gomq.InvalidValueError, 'base64 of a Buffer', restored, plain, Mail, 'x', True)
         self.assertEqual(restored(plain, Mail, 'x').files, {'a': [b'JVBERg==']})

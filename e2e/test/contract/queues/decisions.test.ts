@@ -150,6 +150,9 @@ const REFUSED_SAVES = `export default async (work) => {
   if (job.value === 'awaited') await job.saveCheckpoint(new Set([1]))
   if (job.value === 'ignored') void job.saveCheckpoint(new Set([1]))
   if (job.value === 'caught') await job.saveCheckpoint(new Set([1])).catch(() => {})
+  if (job.value === 'failed') await job.saveCheckpoint(new Set([1])).catch((error) => job.fail(error))
+  if (job.value === 'replaced') await job.saveCheckpoint(new Set([1])).catch(() => Promise.reject(new Error('no')))
+  if (job.value === 'update') void job.update({ value: new Response('x') })
   if (job.value === 'chunk') await job.write(() => {}).catch(() => {})
 }`
 
@@ -160,11 +163,11 @@ test.for(['function', 'thread', 'batch'])('a refused save overrules the decision
   const options: object = how === 'batch' ? { batch: { size: 2, waitMs: 1 } } : {}
   queue.work(how === 'thread' ? path : (await import(path)).default, options).on('failed', () => {})
   const ends: string[] = []
-  for (const value of ['before', 'awaited', 'ignored', 'caught', 'chunk']) {
+  for (const value of ['before', 'awaited', 'ignored', 'caught', 'failed', 'replaced', 'update', 'chunk']) {
     const job = await queue.add(value)
     await job.result().catch(() => {})
     const { state, attempt } = await job.status()
     ends.push(`${state} ${attempt}`)
   }
-  expect(ends).toEqual(['dead 1', 'dead 1', 'dead 1', 'done 1', 'dead 2'])
+  expect(ends).toEqual(['dead 1', 'dead 1', 'dead 1', 'done 1', 'dead 1', 'dead 2', 'dead 1', 'dead 2'])
 })

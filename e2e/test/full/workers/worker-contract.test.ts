@@ -153,10 +153,15 @@ describe.for(WORKER_KINDS)('%s', (kind) => {
 
   test('a checkpoint that can never be stored overrules a decision, and makes the job dead', async () => {
     const { add, start } = await scene(kind)
-    const job = await add([['decide', 'postpone'], ['saveLong']])
     start()
-    await expect(job.result()).rejects.toThrow('checkpoint')
-    expect(await job.status()).toMatchObject({ state: 'dead', attempt: 1 })
+    for (const then of ['throw', 'fail'] as const) {
+      const job = await add([
+        ['decide', 'postpone'],
+        ['saveLong', then],
+      ])
+      await expect(job.result()).rejects.toThrow('checkpoint')
+      expect(await job.status()).toMatchObject({ state: 'dead', attempt: 1 })
+    }
   })
 
   test("a producer's maxInterruptions applies only to its own jobs", async () => {

@@ -21,7 +21,10 @@ export default async function runScript(job) {
       say(`process ${process.pid}`)
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, argument)
     } else if (does === 'save') await job.saveCheckpoint(at + 1)
-    else if (does === 'saveLong') await job.saveCheckpoint('x'.repeat(100_000))
+    else if (does === 'saveLong')
+      await job
+        .saveCheckpoint('x'.repeat(100_000))
+        .catch((error) => (argument === 'fail' ? job.fail(error.message) : Promise.reject(error)))
     else if (does === 'failBefore' && job.attempt < argument)
       throw Object.assign(new Error(`attempt ${job.attempt} of ${job.maxAttempts}`), { code: 'NOT_YET' })
     else if (does === 'postponeOnce' && job.postponements === 0) return job.postpone(1)

@@ -41,7 +41,12 @@ def take_step(job, at, does, argument=None):
     elif does == 'save':
         return job.save_checkpoint(at + 1), False
     elif does == 'saveLong':
-        return job.save_checkpoint('x' * 100_000), False
+        try:
+            return job.save_checkpoint('x' * 100_000 if argument == 'throw' else {1}), False
+        except gomq.InvalidValueError as error:
+            if argument == 'throw':
+                raise
+            return job.fail(error), True
     elif does == 'failBefore' and job.attempt < argument:
         raise NotYet(f'attempt {job.attempt} of {job.max_attempts}')
     elif does == 'postponeOnce' and job.postponements == 0:

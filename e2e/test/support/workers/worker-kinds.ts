@@ -10,8 +10,8 @@ export type Step =
   | readonly ['save' | 'postponeOnce' | 'collect']
   /** Makes this decision, and goes on. Python has no `release`, and postpones for no time instead. */
   | readonly ['decide', decision: 'postpone' | 'nack' | 'release' | 'fail']
-  /** Saves a checkpoint that is too large. */
-  | readonly ['saveLong']
+  /** Saves a checkpoint that is too large. It lets the refusal pass, or fails the job with it. */
+  | readonly ['saveLong', then: 'throw' | 'fail']
   /** Kills the process of its handler. */
   | readonly ['crash']
   /** Throws in the attempts before this one. */

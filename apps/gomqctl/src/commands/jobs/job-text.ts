@@ -1,5 +1,14 @@
 import type { JobCounts, JobInfo } from '@gomq/api'
-import { isDueWait, isJobEnd, JOB_STATES, type JobState, jobErrorText, queueOf, stateWord } from '@gomq/protocol'
+import {
+  isDueWait,
+  isJobEnd,
+  JOB_STATES,
+  type JobState,
+  jobErrorText,
+  jobTraitsOf,
+  queueOf,
+  stateWord,
+} from '@gomq/protocol'
 import { timeText } from '../../output/format.js'
 import { type Columns, timeCell } from '../../output/lists.js'
 import { roundDurationText } from '../../output/units.js'
@@ -43,6 +52,7 @@ export const ALL_QUEUES_COLUMNS: Columns<JobInfo> = JOB_LINE_COLUMNS.toSpliced(1
 export function jobLines({ id, group, topic, offset, state, attempt, at, ...job }: JobInfo): string[] {
   const time = at === null ? '' : `, ${isJobEnd(state) ? 'since' : 'due'} ${timeText(at)}`
   const [queue, value] = [queueOf(group), valueText(job)]
+  const { maxInterruptions } = jobTraitsOf(topic)
   return [
     `job ${id} of ${queue === undefined ? `group ${group}` : `queue ${queue}`}: ${stateWords(state)}${attempt > 0 ? `, attempt ${attempt}` : ''}${time}`,
     (queue === undefined || !process.stdout.isTTY) && `  message: ${topic} ${offset}`,
@@ -64,6 +74,7 @@ export function jobLines({ id, group, topic, offset, state, attempt, at, ...job 
     job.cancelledBy != null && `  cancelled by: ${job.cancelledBy}`,
     job.isStopping === true && '  its handler still runs, and keeps its key and its place in the worker',
     job.maxAttempts !== undefined && `  max attempts: ${job.maxAttempts}`,
+    maxInterruptions !== undefined && `  max interruptions: ${maxInterruptions}`,
     ...attemptLines({ id, group, topic, offset, state, attempt, at, ...job }),
     ...(job.wait === undefined || job.wait.reason === 'running' ? [] : waitLines(job.wait)),
   ].filter((line) => line !== false)

@@ -10,6 +10,7 @@ import type { TransactedMessage } from '../../session/publishing/transacted-mess
 import type { ChildJob } from '../jobs/suspend-options.js'
 import { numberOf, refuse } from '../options/option-rules.js'
 import type { Message } from '../subscribing/message.js'
+import type { RefusableSaves } from './refused-saves.js'
 import type { WatchedCall } from './watched-call.js'
 
 /** What a message needs to know about its group. */
@@ -31,7 +32,7 @@ export interface AttemptedMessage extends Message {
 }
 
 /** What a message of a group asks of its attempt: an `Attempt`, or in a handler's thread a `ThreadAttempt`. */
-export interface AttemptCalls {
+export interface AttemptCalls extends RefusableSaves {
   /** 1 for the first attempt. */
   readonly number: number
   /** Undefined in a thread. */

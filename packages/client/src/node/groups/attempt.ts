@@ -35,9 +35,9 @@ import { WatchedCall } from './watched-call.js'
  *      |                   +-----------------------+
  *      +-------------------------------------------+
  *
- * A refused save takes `decided` back to `running`. A failed batch ends `running` or `takenOver` with `replaced`
- * instead. `refusal` is what the program gets if it still tries to settle the message, and `failure` the reason of a
- * failed outcome.
+ * A failure after a refused save takes `decided` back to `running`. A failed batch ends `running` or `takenOver` with
+ * `replaced` instead. `refusal` is what the program gets if it still tries to settle the message, and `failure` the
+ * reason of a failed outcome.
  */
 type State =
   /** No handler has the message. A loop reports each outcome at once. */
@@ -81,6 +81,7 @@ export class Attempt implements AttemptCalls {
   /** The session's record of the message. */
   readonly held: HeldMessage
   readonly stop: AttemptStop
+  hasRefusedSave = false
   readonly #message: AttemptedMessage
   readonly #owner: GroupMessageOwner
   #state = OPEN
@@ -240,6 +241,7 @@ export class Attempt implements AttemptCalls {
   }
 
   fail(kind: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
+    this.handleFailing()
     if (reason === undefined || reason === null) return this.#settle({ kind, delayMs, reason: null })
     if (kind === 'retry' && delayMs === null && waitsForCapacity(this.held, reason)) return this.#settle(CAPACITY_WAIT)
     return this.#settle({ kind, delayMs, reason: messageOf(reason), ...factsOf(reason) }, reason)
@@ -275,9 +277,13 @@ export class Attempt implements AttemptCalls {
     )
   }
 
-  /** Called when a save was refused for good. Each later run would repeat its step, and get the same refusal. */
-  dropDecision(): void {
-    if (this.#state.is === 'decided') this.#state = RUNNING
+  handleRefusedSave(): void {
+    this.hasRefusedSave = true
+  }
+
+  /** Called when the handler fails. After a refused save, its decision would repeat the same step for ever. */
+  handleFailing(): void {
+    if (this.hasRefusedSave && this.#state.is === 'decided') this.#state = RUNNING
   }
 
   /**
@@ -368,7 +374,7 @@ export class Attempt implements AttemptCalls {
         this.#commit = 'suspended'
         transacted.finish()
       },
-      handleRefused: (error) => void (isPermanent(error) && markRefused(this.#message, error)),
+      handleRefused: (error) => void (isPermanent(error) && markRefused(this, error)),
     }
   }
 

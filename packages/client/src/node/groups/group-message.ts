@@ -197,7 +197,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   results<Result = unknown>(): AsyncGenerator<JobEnd<Result>, void, undefined> {
     return endsOf(
       (from) => this.#attempt.childrenFrom(from),
-      (error) => markRefused(this, error),
+      (error) => markRefused(this.#attempt, error),
     )
   }
 

@@ -4,6 +4,6 @@ import { warnOnce } from '../options/option-rules.js'
 export function warnOfLateCharge(): void {
   warnOnce(
     'late charge',
-    'charge() was called after its attempt had ended, so that cost is not counted; charge before the handler returns, and before calls such as ack, fail, postpone and suspend',
+    'charge() was called after its attempt had ended, so that cost is not counted; charge before the handler returns, and before calls such as ack, fail and suspend',
   )
 }

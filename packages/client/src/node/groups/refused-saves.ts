@@ -4,11 +4,17 @@ import { limitsOf } from '../../session/groups/start-reports.js'
 import { followUps, lacksRoom, quotesRefusal } from '../jobs/follow-ups.js'
 import { causesOf, fieldOf } from '../thrown-value.js'
 
+/** What an attempt knows of its refused saves. */
+export interface RefusableSaves {
+  /** Whether one was refused for good. A failure of the handler then overrules its decision. */
+  readonly hasRefusedSave: boolean
+  handleRefusedSave(): void
+}
+
 /** Each attempt would get these refusals again, after it has repeated the step before the save. */
 const PERMANENT_CODES: readonly unknown[] = ['INVALID_ARGUMENT', 'MESSAGE_TOO_LARGE']
 
 const refusals = new WeakSet<object>()
-const refusedJobs = new WeakSet<object>()
 
 /** Whether no retry can mend this error of a save. */
 export function isPermanent(error: unknown): boolean {
@@ -29,12 +35,12 @@ export function waitsForCapacity({ dispatch }: HeldMessage, thrown: unknown): bo
 }
 
 /** Remembers that a save of the job was refused for good. */
-export function markRefused(job: object, error: unknown): void {
-  refusedJobs.add(job)
+export function markRefused(attempt: RefusableSaves, error: unknown): void {
+  attempt.handleRefusedSave()
   refusals.add(error as object)
 }
 
 /** Whether a save of the job was refused for good, and its handler has thrown such a refusal, perhaps as a cause. */
-export function diesOfRefusal(job: object, thrown: unknown): boolean {
-  return refusedJobs.has(job) && [thrown, ...causesOf(thrown)].some((each) => refusals.has(each as object))
+export function diesOfRefusal({ hasRefusedSave }: RefusableSaves, thrown: unknown): boolean {
+  return hasRefusedSave && [thrown, ...causesOf(thrown)].some((each) => refusals.has(each as object))
 }

@@ -1,5 +1,5 @@
 import { CHILD_FAILURE_RULES, type JobTraits, type SuspensionTerms, stoppingRuleOf } from '@gomq/protocol'
-import { isPermanent, markRefused } from '../groups/refused-saves.js'
+import { isPermanent, markRefused, type RefusableSaves } from '../groups/refused-saves.js'
 import { checkNames } from '../options/option-names.js'
 import { isRecord, listOf, refuse } from '../options/option-rules.js'
 import { type WithDurations, withoutTemporal } from '../options/temporal.js'
@@ -59,11 +59,11 @@ export function splitChildren(given: SuspendOptions | SuspendWithChildren): [rea
  * @param commit  of the transaction that suspends the job
  * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, MESSAGE_TOO_LARGE, NO_SUCH_JOB
  */
-export function suspensionOf(job: object, options: SuspendOptions, commit?: JobCommit): SuspensionTerms {
+export function suspensionOf(attempt: RefusableSaves, options: SuspendOptions, commit?: JobCommit): SuspensionTerms {
   try {
     return termsOf(options, commit)
   } catch (error) {
-    if (isPermanent(error)) markRefused(job, error)
+    if (isPermanent(error)) markRefused(attempt, error)
     throw error
   }
 }

@@ -197,7 +197,7 @@ export class QueueJob<
     const attempt = this[internal.calls]
     return unlessRefused(attempt, () => {
       const [children, others] = splitChildren(options)
-      return attempt.suspend(suspensionOf(this, others), children)
+      return attempt.suspend(suspensionOf(attempt, others), children)
     })
   }
 
@@ -215,7 +215,13 @@ export class QueueJob<
    * @throws GomqError MESSAGE_TOO_LARGE, NO_SUCH_JOB
    */
   update(change: { readonly value: T }): Promise<void> {
-    return this.#watched(this.#update(change))
+    try {
+      if (!isRecord(change) || change.value === undefined || Object.keys(change).length > 1)
+        refuse('the update of a running job', change, '{ value }; to let the job wait, call postpone')
+      return this.#watched(this.#update(change, updateTo(change.value)))
+    } catch (error) {
+      return this.#refusedSave(error as Error)
+    }
   }
 
   /** Checks and stores a value, in the order of the calls. @returns what the schema has made of it @internal */
@@ -281,7 +287,7 @@ export class QueueJob<
     const saving: Promise<void> = save.catch((error) => {
       // The end of a job must not end a process that has not awaited the call.
       if (['MESSAGE_REASSIGNED', 'JOB_CANCELLED', 'NO_SUCH_JOB', 'ABORTED'].includes(error?.code)) void silent(saving)
-      if (isPermanent(error)) markRefused(this, error)
+      if (isPermanent(error)) markRefused(this[internal.calls], error)
       throw error
     })
     return saving
@@ -290,7 +296,7 @@ export class QueueJob<
   /** If the handler ignores the refusal, the job fails when the handler returns. */
   #refusedSave(error: Error): Promise<void> {
     const save = RefusedSave.with(error)
-    markRefused(this, error)
+    markRefused(this[internal.calls], error)
     this[internal.calls].watch(save)
     return save
   }
@@ -301,10 +307,7 @@ export class QueueJob<
     })
   }
 
-  async #update(change: { readonly value: T }): Promise<void> {
-    if (!isRecord(change) || change.value === undefined || Object.keys(change).length > 1)
-      refuse('the update of a running job', change, '{ value }; to let the job wait, call postpone')
-    const update = updateTo(change.value)
+  async #update(change: { readonly value: T }, update: JobUpdate): Promise<void> {
     const objects = this.#history === undefined ? [] : objectsIn(change.value)
     const isInPlace = Object.hasOwn(this, 'value') && change.value === this.value
     await this[internal.saveWith]({ ...update, origins: this.#history?.originsOf(objects) ?? [] }, false, objects)

@@ -178,7 +178,7 @@ export class HandlerThread {
     else if (message.kind === 'promoted') work.tracked?.handlePromoted()
     else if (message.kind === 'threw') {
       const error = errorFrom(message.error)
-      if (message.isRefusedSave) markRefused(work.message, error)
+      if (message.isRefusedSave) markRefused(work.message[internal.attempt], error)
       work.reject(error)
     } else {
       if (message.packed !== undefined) packedResults.set(work.message, message.packed)
@@ -236,6 +236,7 @@ function callMethod(message: GroupMessage, method: MessageMethod, argument: unkn
     const { kind, delayMs, error } = argument as { kind: 'retry' | 'dead'; delayMs: number | null; error?: PlainError }
     return attempt.fail(kind, delayMs, error && errorFrom(error))
   }
+  if (method === 'handleRefusedSave') return Promise.resolve(attempt.handleRefusedSave())
   if (method === 'suspend') return attempt.suspend(...(argument as [never, never]))
   if (method === 'saveWith') return (message as QueueJob)[internal.saveWith](argument as never, true)
   if (method !== 'reply') return attempt[method](argument as never)

@@ -28,6 +28,7 @@ export class ThreadAttempt implements AttemptCalls {
   readonly number: number
   readonly traits: GroupTraits
   readonly resultBytesMax: number
+  hasRefusedSave = false
   readonly #message: AttemptedMessage
   readonly #main: MainThread
   readonly #controller = new AbortController()
@@ -89,7 +90,7 @@ export class ThreadAttempt implements AttemptCalls {
     }
     const call = WatchedCall.of(
       pass().catch((error: unknown) => {
-        if (isPermanent(error)) markRefused(this.#message, error)
+        if (isPermanent(error)) markRefused(this, error)
         throw error
       }),
     )
@@ -99,6 +100,11 @@ export class ThreadAttempt implements AttemptCalls {
 
   watch(call: WatchedCall<unknown>): void {
     this.#settlingCall = call
+  }
+
+  handleRefusedSave(): void {
+    this.hasRefusedSave = true
+    void silent(this.#main.call('handleRefusedSave'))
   }
 
   transacted(): never {

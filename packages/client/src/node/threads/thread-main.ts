@@ -110,7 +110,7 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked, runnin
       send({ kind: 'returned', id, result: undefined, packed })
     }
   } catch (error) {
-    send({ kind: 'threw', id, error: plainError(error), isRefusedSave: diesOfRefusal(message, error) })
+    send({ kind: 'threw', id, error: plainError(error), isRefusedSave: diesOfRefusal(attempt, error) })
   }
 }
 

@@ -44,7 +44,16 @@ export type ToThread =
 
 /** Methods of a message that a handler in a thread may call. */
 export type MessageMethod =
-  'ack' | 'childrenFrom' | 'fail' | 'requeue' | 'reply' | 'saveCheckpoint' | 'saveWith' | 'suspend' | 'write'
+  | 'ack'
+  | 'childrenFrom'
+  | 'fail'
+  | 'handleRefusedSave'
+  | 'requeue'
+  | 'reply'
+  | 'saveCheckpoint'
+  | 'saveWith'
+  | 'suspend'
+  | 'write'
 
 /** Messages from the thread. */
 export type FromThread =

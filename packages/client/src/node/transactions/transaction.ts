@@ -235,7 +235,7 @@ export class Transaction {
         'INVALID_ARGUMENT',
         'only the job that the handler of a queue has got can be suspended; in a consumer group, add a job with after',
       )
-    this.#done.push(job[internal.calls].suspending(suspensionOf(job, options, this.#jobCommit)))
+    this.#done.push(job[internal.calls].suspending(suspensionOf(job[internal.calls], options, this.#jobCommit)))
     this.#ofGroups.push(job)
     return this
   }

@@ -79,7 +79,7 @@ export class HandlerOutcomes<T> {
   handleFailure(message: GroupMessage<T>, error: unknown): void {
     const { closing } = this.#parts
     const attempt = message[internal.attempt]
-    if (diesOfRefusal(message, error)) attempt.dropDecision()
+    attempt.handleFailing()
     attempt.reportDecision()
     if (attempt.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (attempt.lostBy !== undefined) return
@@ -126,7 +126,7 @@ export class HandlerOutcomes<T> {
   }
 
   #settleFailed(message: GroupMessage<T>, error: unknown): void {
-    if (diesOfRefusal(message, error)) message[internal.attempt].settleForProgram('dead', error)
+    if (diesOfRefusal(message[internal.attempt], error)) message[internal.attempt].settleForProgram('dead', error)
     else message[internal.attempt].settleForProgram('retry', error)
   }
 

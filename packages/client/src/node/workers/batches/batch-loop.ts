@@ -135,11 +135,14 @@ export class BatchLoop<T> {
       if (late.has(message)) continue
       const end = ends?.[i]
       const result = end?.status === 'fulfilled' ? end.value : undefined
+      if (thrown !== undefined) message[internal.attempt].handleFailing()
       if (end?.status === 'rejected') outcomes.handleFailure(message, end.reason)
-      else if (thrown !== undefined && diesOfRefusal(message, thrown.error))
-        outcomes.handleFailure(message, thrown.error)
       else if (thrown !== undefined && !message.isSettled) {
-        if (closing.interruption !== undefined || message[internal.attempt].stop.isAtCheckpoint)
+        if (
+          closing.interruption !== undefined ||
+          message[internal.attempt].stop.isAtCheckpoint ||
+          diesOfRefusal(message[internal.attempt], thrown.error)
+        )
           outcomes.handleFailure(message, thrown.error)
         else if (message[internal.attempt].writeFailure !== undefined)
           outcomes.handleFailure(message, message[internal.attempt].writeFailure)
