@@ -58,10 +58,15 @@ export class Losses {
     return this.#pinned.has(offset)
   }
 
-  /** Whether policies or an erasure may have removed the message. */
+  /** Whether the broker has stored the message only for a group. It goes when it is finished, or the disk is short. */
+  isTransient(message: Delivered): boolean {
+    return this.callOf(message)?.isLogged === false
+  }
+
+  /** Whether policies, an erasure or the rules for QoS 0 may have removed the message. */
   mayBeGone(message: Delivered): boolean {
     const { offset, topic } = message
-    if (this.mayBeErased(offset)) return true
+    if (this.mayBeErased(offset) || this.isTransient(message)) return true
     let may = this.#mayBeGone.get(offset)
     if (may === undefined) {
       may = !this.isPinned(offset) && this.policiesOf(topic).some((each) => this.#lets(each, message))

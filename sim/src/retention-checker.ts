@@ -48,7 +48,7 @@ function checkReported(life: SubscriptionLife, losses: Losses, report: Report): 
   for (const message of losses.known.values()) {
     const { offset, topic } = message
     if (offset > end || seen.has(offset) || !life.filters.some((filter) => topicMatches(filter, topic))) continue
-    if (losses.mayBeErased(offset)) continue
+    if (losses.mayBeErased(offset) || losses.isTransient(message)) continue
     const call = losses.callOf(message)
     const isByFloor = losses.policiesOf(topic).every(({ isCompacted }) => !isCompacted)
     if (call === undefined || call.isRetained || call.calledMs <= life.subscribedMs || !isByFloor) continue

@@ -157,7 +157,9 @@ function checkLetters(
     if (dead.get(Number(offset)) !== letterOffset)
       report('one dead letter for each dead message', `${value} is at ${letterOffset}, and the group does not know it`)
     dead.delete(Number(offset))
-    const wasDeadLettered = life?.words.some(({ said, outcome }) => said === 'dead' && outcome !== 'fail')
+    // A QoS 0 message has no life here once it is removed, but the words about it are known.
+    const words = group.words.filter((word) => word.offset === Number(offset))
+    const wasDeadLettered = words.some(({ said, outcome }) => said === 'dead' && outcome !== 'fail')
     if (!wasDeadLettered && Number(attempts) < settings.maxAttempts)
       report('attempts are right', `${value} died too early`)
     if (life?.ends.some(({ settledMs }) => settledMs < group.redrivenMs))

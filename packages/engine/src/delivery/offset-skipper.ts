@@ -1,4 +1,4 @@
-import { nextOffsetOf, type Offset, PacketType, topicOf } from '@gomq/protocol'
+import { isTransient, nextOffsetOf, type Offset, PacketType, topicOf } from '@gomq/protocol'
 import type { Outbox } from '../outbox.js'
 import { type Policies, type ThinnedBounds, thinnedBounds } from '../state/retention/policies.js'
 import type { SkippedOffsets } from '../state/skipped-offsets.js'
@@ -79,10 +79,10 @@ export class OffsetSkipper {
     grow(subscription, from, subscription.resumeAt)
   }
 
-  /** Skips a batch that retention has removed. The records that the subscription wanted count as missed. */
+  /** Skips a batch that retention has removed. The wanted records count as missed, unless they are transient. */
   skipDead(subscription: Subscription, batch: Uint8Array): void {
     const wanted = subscription.wantedOf(batch)
-    if (wanted.length > 0 && !this.#wasDeadBefore(subscription, batch)) {
+    if (wanted.length > 0 && !isTransient(batch) && !this.#wasDeadBefore(subscription, batch)) {
       const isOwed = subscription.isResumed || wanted[0]! >= subscription.resumeAt
       if (isOwed) grow(subscription, wanted[0]!, wanted.at(-1)!)
     }

@@ -1,4 +1,4 @@
-import { type GroupSettingsPart, nextOffsetOf, type Offset, topicOf } from '@gomq/protocol'
+import { type GroupSettingsPart, nextOffsetOf, type Offset, PacketType, topicOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { QOS0_KEPT_MS } from '../../src/limits.js'
 import { GroupBench, texts } from '../support/group-bench.js'
@@ -142,4 +142,18 @@ test('while the disk is short, new ones reach only subscribers', () => {
   bench.isDiskShort = true
   bench.publishFrom('jobs/a', ['live'], QOS_0)
   expect([bench.takeTexts(1), bench.left(), bench.engine.listing.group('g')!.missedQos0]).toEqual([['live'], [], 1])
+})
+
+test('a later subscriber does not hear of removed ones as missed', () => {
+  const bench = new TransientBench()
+  bench.join(1, 'g')
+  bench.publishFrom('jobs/a', ['x'], QOS_0)
+  bench.publishFrom('jobs/a', ['QoS 1'])
+  bench.finishAll()
+  // The cleaner has yet to run.
+  bench.clean = () => undefined
+  bench.surveyTransient().connect(2, 'reader')
+  bench.subscribe(2, 1, ['jobs/a'], { from: { kind: 'earliest' } })
+  expect(bench.sent.get(2)!.filter(({ type }) => type === PacketType.MISSED)).toEqual([])
+  expect(bench.takeTexts(2)).toEqual(['QoS 1'])
 })
