@@ -48,7 +48,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   },
   'unacked-results': { invariant: /a message is done once/, seed: 2 },
   'foreign-acks': { invariant: /a client acknowledges its own messages/, seed: 2, steps: FEW_STEPS },
-  'unclaimed-work': { invariant: /members keep their work/, seed: 20, faults: ['kill'] },
+  'unclaimed-work': { invariant: /members keep their work/, seed: 5, faults: ['cut'] },
   'repeated-releases': { invariant: /each delayed message comes once/, seed: 6, steps: 300, faults: ['kill'] },
   'repeated-runs': { invariant: /each run comes once/, seed: 4, steps: 200 },
 }
