@@ -16,6 +16,7 @@ export async function startMember(
   const broker = {
     id: 'member',
     state: 'following',
+    disk: { isFull: false },
     get leader() {
       const http = leaderHttp()
       return http === undefined ? undefined : { id: 'l', epoch: epoch(), addresses: { tcp: '', http, replication: '' } }

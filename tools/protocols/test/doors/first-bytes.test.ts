@@ -118,8 +118,8 @@ test.each([
       [Number.POSITIVE_INFINITY, 3].map(async (partBytes) => {
         const plain = connectInParts(at[listener]!.port, isProxy ? PROXY_HEADER : Buffer.of(), partBytes)
         const stream = isTls ? connectTls({ socket: plain, host: '127.0.0.1', ca: pem(authority.ca) }) : plain
-        // The feature names of a native CONNECT come whole. In parts they would near the time limit of a login.
-        const cut = door === 'native' && Number.isFinite(partBytes) ? 64 : bytes.length
+        // Only the start of a native CONNECT comes in parts. A follower redirects a client that needs two seconds.
+        const cut = door === 'native' && Number.isFinite(partBytes) ? 12 : bytes.length
         void send(stream, bytes.subarray(0, cut), partBytes).then(() => send(stream, bytes.subarray(cut), bytes.length))
         const answer = await answerOn(stream, wanted)
         expect.soft(answer, `${door} at the ${at.broker.id}, in parts of ${partBytes}`).toContain(wanted)

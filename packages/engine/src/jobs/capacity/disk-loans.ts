@@ -204,10 +204,7 @@ export class DiskLoans implements Timed {
   }
 
   #factsOf(group: string, kind: string): Set<Fact> {
-    const kinds = this.#facts.get(group) ?? new Map<string, Set<Fact>>()
-    const facts = kinds.get(kind) ?? new Set<Fact>()
-    this.#facts.set(group, kinds.set(kind, facts))
-    return facts
+    return this.#facts.getOrInsertComputed(group, () => new Map()).getOrInsertComputed(kind, () => new Set())
   }
 
   #kindOf(job: Job): string {

@@ -262,3 +262,9 @@ describe('while the leader changes', () => {
     expect((await fetch(`${await patientMember(() => undefined)}/v1/cluster`)).status).toBe(200)
   })
 })
+
+test('a member whose disk is completely full is not ready', async () => {
+  const member = await startMember(() => undefined, { disk: { isFull: true } })
+  const answer = await fetch(`${member}/readyz`)
+  expect([answer.status, await answer.json()]).toMatchObject([503, { code: 'DISK_FULL' }])
+})
