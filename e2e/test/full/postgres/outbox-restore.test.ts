@@ -194,3 +194,36 @@ test('a late cancellation holds while the clock of the broker runs slow, because
   await drained(outbox)
   expect(await job.status()).toMatchObject({ state: 'cancelled' })
 })
+
+test("a restore gets its rows after a start on an empty disk, and another log's restore gets none", async (context) => {
+  const { pool, commit, drained } = await startDatabase(context)
+  await using production = await BrokerProcess.start()
+  await using staging = await BrokerProcess.start()
+  const outbox = createOutbox()
+  await outbox.migrate(pool)
+  /** Sends one row to the broker. @returns all that the broker has then */
+  const send = async (broker: BrokerProcess, text: string) => {
+    await using mq = await connect(broker.url)
+    const relay = outbox.relay(pool, mq, FORGETFUL)
+    await commit((client) => outbox.publish(client, 'orders', text)).then(() => drained(outbox))
+    await relay.close()
+    return await readAll(broker.url, 'orders')
+  }
+  const replace = async (broker: BrokerProcess, how: () => unknown) => {
+    await broker.kill()
+    await how()
+    await broker.restart()
+  }
+  await send(staging, 'trial')
+  const restoreStaging = await LOSSES['is restored from a backup']!(staging, '')
+  await send(production, 'saved')
+  const restoreProduction = await LOSSES['is restored from a backup']!(production, '')
+  await send(production, 'lost')
+
+  await replace(staging, restoreStaging)
+  expect(await send(staging, 'next trial')).toEqual(['trial', 'next trial'])
+  await replace(production, await LOSSES[REPLACED]!(production, ''))
+  expect(await send(production, 'meanwhile')).toEqual(['meanwhile'])
+  await replace(production, restoreProduction)
+  expect(await send(production, 'new')).toEqual(['saved', 'lost', 'new'])
+})

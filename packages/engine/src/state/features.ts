@@ -22,6 +22,7 @@ import { JobDroppers } from './jobs/job-droppers.js'
 import { Jobs } from './jobs/jobs.js'
 import { Loans } from './jobs/loans.js'
 import { QueueCharts } from './jobs/queue-charts.js'
+import { LogOrigin } from './log-origin.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
 import { ProducerOwners } from './producers/producer-owners.js'
 import { Producers } from './producers/producers.js'
@@ -90,6 +91,7 @@ export class Features {
   readonly loans: Loans = new Loans()
   readonly completions: Completions = new Completions()
   readonly transient: TransientMessages = new TransientMessages()
+  readonly origin: LogOrigin = new LogOrigin()
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

@@ -231,6 +231,7 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'jobsDropped', group: 'billing', before: 5_000_000_000, isDeleted: true },
   { kind: 'jobsDroppedBy', scope: 'group', name: 'billing', by: 'ann over HTTP from 10.0.0.7' },
   { kind: 'backlogSize', name: 'full', backlog: 'billing', count: 500_000, extraBytes: 4_900 },
+  { kind: 'origin', id: '6d920fb1ed514b10', startOffset: offset(812) },
   { kind: 'transientFloor', floor: { before: offset(900), kept: [{ filter: 'fridges/#', before: offset(10) }] } },
   { kind: 'loans', names: ['["memory","billing","draft","acme"]', '["disk","","","overdrawn"]'], amounts: [-4_900, 7] },
   { kind: 'jobsDroppedEarly', group: 'billing', untilMs: 1_700_000_000_000 },

@@ -143,7 +143,8 @@ function logTables({ outbox, log, leases }: Tables): Statement[] {
     sql`create table if not exists ${log} (
   id boolean primary key default true check (id),
   runs text[] not null,
-  withheld_runs text[] not null
+  withheld_runs text[] not null,
+  origins json not null
 )`,
     sql`do ${literalOf(copyOfGrants(outbox, [log, leases]))}`,
   ]

@@ -19,7 +19,11 @@ interface LogNote {
   readonly runs: readonly string[]
   /** The runs of unrelated logs. Only `outbox.resend` sends their rows again. */
   readonly withheld: readonly string[]
+  /** The id of the origin of each run's log, as far as it is known. */
+  readonly origins: Readonly<Record<string, string>>
 }
+
+const NO_NOTE: LogNote = { runs: [], withheld: [], origins: {} }
 
 /** The lease of another relay that is running. */
 type Lease = Record<'relay' | 'address' | 'connected' | 'renewed', string>
@@ -33,7 +37,7 @@ export class ServedLog {
   readonly #tables: Tables
   readonly #mq: GomqClient
   /** As last read or written. For tables that cannot store the note, this is the only copy. */
-  #note: LogNote = { runs: [], withheld: [] }
+  #note = NO_NOTE
   /** The view with which the relay was admitted. */
   #admitted: BrokerView | undefined
   #lease: { readonly renewAtMs: number; readonly isConnected: boolean } | undefined
@@ -130,7 +134,8 @@ export class ServedLog {
     const isSame = noted.runs.length === 0 || runs.includes(noted.runs.at(-1)!)
     const sharesRun = noted.runs.some((id) => runs.includes(id))
     if (store.notesLog) {
-      const isRestore = sharesRun || view.skipped.some((skip) => mayReplace(skip, Date.now()))
+      const served = { origin: noted.origins[noted.runs.at(-1) ?? ''], sentMs: Date.now() }
+      const isRestore = sharesRun || view.skipped.some((skip) => mayReplace(view, skip, served))
       const rival = isSame ? undefined : this.#rivalAmong(await this.#otherLeases(store), isRestore)
       if (rival !== undefined) return this.#refusal(rival)
       await store.run(sql`delete from ${store.tables.leases} where relay in (select relay from ${store.tables.leases}
@@ -141,23 +146,26 @@ export class ServedLog {
     const others = (await sentRuns(store)).filter((id) => !runs.includes(id))
     // A disk that was rolled back shares only older runs, and must get the rows of the later ones. A note in memory
     // vouches only for its own runs, because the database may have been replaced by a copy.
-    const unknown = others.filter((id) => !(sharesRun && (store.notesLog || noted.runs.includes(id))))
-    const unrelated = unknown.length === 0 ? [] : await unrelatedRuns(store, unknown, view)
-    const withheld = others.filter((id) => noted.withheld.includes(id) || unrelated.includes(id))
-    await this.#write(store, { runs, withheld })
+    const isKnown = (id: string) => sharesRun && (store.notesLog || noted.runs.includes(id))
+    const unknown = others.filter((id) => noted.withheld.includes(id) || !isKnown(id))
+    const unrelated = unknown.length === 0 ? [] : await unrelatedRuns(store, unknown, noted.origins, view)
+    // A restore gets the rows of its log, even if an empty broker has run in between.
+    const isOwn = (id: string) => view.origin !== undefined && noted.origins[id] === view.origin.id
+    const withheld = others.filter((id) => unrelated.includes(id) || (noted.withheld.includes(id) && !isOwn(id)))
+    const origins = [...others.map((id) => [id, noted.origins[id]]), ...runs.map((id) => [id, view.origin?.id])]
+    await this.#write(store, { runs, withheld, origins: Object.fromEntries(origins) })
     return undefined
   }
 
   /** @returns the address of the broker that keeps the tables, if any. A restore replaces a broker that is away */
   #rivalAmong(leases: readonly Lease[], isRestore: boolean): string | undefined {
     const connected = leases.filter((lease) => lease.connected === 'true')
-    if (isRestore) return connected[0]?.address
     // Only a renewal proves that a relay runs: behind a pooler, its connection outlives it.
     const hasRenewed = ({ relay, renewed }: Lease) =>
       this.#rivals.some((old) => old.relay === relay && old.renewed !== renewed)
     this.#barredBy ??= connected.find(hasRenewed)?.address
     this.#rivals = leases
-    return leases[0]?.address ?? this.#barredBy
+    return (isRestore ? connected : leases)[0]?.address ?? this.#barredBy
   }
 
   /** A lease ends early with its connection, so that a killed process or a copy of the database holds up no relay. */
@@ -168,10 +176,9 @@ export class ServedLog {
   }
 
   #refusal(rival: string): GomqError {
-    const until = this.#barredBy === undefined ? 'stop that relay' : 'stop that relay and then restart this one'
     return new GomqError(
       'INVALID_ARGUMENT',
-      `nothing is sent to ${this.#address}, because the schema '${this.#tables.schema}' serves another cluster, through a relay to ${rival}; check the address, or give each cluster its own schema with createOutbox({ schema }). To replace that cluster, ${until}`,
+      `nothing is sent to ${this.#address}, because the schema '${this.#tables.schema}' serves another cluster, through a relay to ${rival}; check the address, or give each cluster its own schema with createOutbox({ schema }). To replace that cluster, stop that relay and then restart this one`,
     )
   }
 
@@ -179,22 +186,25 @@ export class ServedLog {
     return logViewOf(this.#mq).addresses[0] ?? 'an unknown address'
   }
 
-  #isNoted(view: BrokerView): boolean {
-    return this.#note.runs.at(-1) === view.runs.at(-1)?.id
+  #isNoted({ end, origin }: BrokerView): boolean {
+    const { runs, origins } = this.#note
+    return (runs.at(-1) ?? '') === end.run && origins[end.run] === origin?.id
   }
 
   async #read({ run, tables, notesLog }: Store): Promise<LogNote> {
     if (!notesLog) return this.#note
     const [row] = await run<{ note: string }>(sql`
-      select json_build_object('runs', runs, 'withheld', withheld_runs)::text as note from ${tables.log}`)
-    return (this.#note = row === undefined ? { runs: [], withheld: [] } : JSON.parse(row.note))
+      select json_build_object('runs', runs, 'withheld', withheld_runs, 'origins', origins)::text as note
+      from ${tables.log}`)
+    return (this.#note = row === undefined ? NO_NOTE : JSON.parse(row.note))
   }
 
   async #write({ run, tables, notesLog }: Store, note: LogNote): Promise<void> {
     if (notesLog)
-      await run(sql`insert into ${tables.log} (runs, withheld_runs)
-        values (${textsOf(note.runs)}, ${textsOf(note.withheld)})
-        on conflict (id) do update set runs = excluded.runs, withheld_runs = excluded.withheld_runs`)
+      await run(sql`insert into ${tables.log} (runs, withheld_runs, origins)
+        values (${textsOf(note.runs)}, ${textsOf(note.withheld)}, ${JSON.stringify(note.origins)}::json)
+        on conflict (id) do update
+        set runs = excluded.runs, withheld_runs = excluded.withheld_runs, origins = excluded.origins`)
     this.#note = note
   }
 }

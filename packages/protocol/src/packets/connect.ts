@@ -128,7 +128,8 @@ export interface ConnackPacket {
   readonly user?: string | null | undefined
 }
 
-const logRun: Field<LogRun> = {
+/** A run in a packet. */
+export const logRun: Field<LogRun> = {
   description: '[text of at most 64 characters, offset]',
   encode: ({ id, startOffset }) => [id, startOffset],
   decode: (value, where) => {

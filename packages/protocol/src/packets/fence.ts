@@ -1,5 +1,7 @@
 import type { Headers } from '../batch/record.js'
 import { TOPIC_BYTES_MAX } from '../limits.js'
+import type { LogRun } from '../log/log-run.js'
+import { logRun } from './connect.js'
 import { addedLater, type Field, integer, list, nullable, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
@@ -51,6 +53,11 @@ export interface FencerespPacket {
   readonly skipped: number[]
   /** The topics of the request to which the user may not publish. */
   readonly denied: string[]
+  /**
+   * The run in which the log had its first FENCEREQ with a token, and the offset of that moment. Unlike the runs, it
+   * survives a restore. Missing or null: the log has had none.
+   */
+  readonly origin?: LogRun | null | undefined
 }
 
 /** The token of a FENCEREQ in a packet. */
@@ -75,5 +82,11 @@ export const FENCEREQ: PacketTable<FencereqPacket> = {
 /** Fields of FENCERESP, in their order on the wire. */
 export const FENCERESP: PacketTable<FencerespPacket> = {
   name: 'FENCERESP',
-  fields: { requestId: u32, logEndOffset: offset, skipped: list(offset, 2 * FENCE_RANGES_MAX), denied: topics },
+  fields: {
+    requestId: u32,
+    logEndOffset: offset,
+    skipped: list(offset, 2 * FENCE_RANGES_MAX),
+    denied: topics,
+    origin: addedLater(logRun),
+  },
 }

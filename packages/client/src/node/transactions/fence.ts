@@ -38,6 +38,8 @@ export interface BrokerView {
   readonly end: LogPosition
   /** The newest runs of the log, oldest first. */
   readonly runs: readonly LogRun[]
+  /** What tells the log and its restores from all others. Undefined: no fence was taken yet. */
+  readonly origin: LogRun | undefined
   /** The half-open ranges of offsets that the log has skipped, as a restore does. */
   readonly skipped: readonly (readonly [from: number, to: number])[]
   /** Of the topics that were asked about, those to which the user may not publish. */
@@ -133,7 +135,7 @@ export class Fence {
     const ask = (own: number | null, some: string[]) =>
       port.ask({ type: PacketType.FENCEREQ, name: this.#name, token: own, topics: some }) as Promise<FencerespPacket>
     const [first, ...others] = partsOf(topics)
-    const { logEndOffset, skipped, denied } = await ask(token, first!)
+    const { logEndOffset, skipped, denied, origin } = await ask(token, first!)
     const connack = port.connack()!
     for (const some of others) denied.push(...(await ask(null, some)).denied)
     const runs = connack.logRuns ?? []
@@ -141,6 +143,7 @@ export class Fence {
     return {
       end: { run: runs.at(-1)?.id ?? '', offset: logEndOffset - 1 },
       runs,
+      origin: origin ?? undefined,
       skipped: ranges,
       denied: new Set(denied),
       lostOf(id) {

@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|completed|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobPolled|childrenDropped|orderKeys|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|loans|transientFloor|usersFile)/.test(
+      !/^(forget|remove|completed|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobPolled|childrenDropped|orderKeys|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|loans|transientFloor|origin|usersFile)/.test(
         kind,
       ),
   ).map((record) => control(record)),
@@ -120,6 +120,7 @@ const LOG: readonly Uint8Array[] = [
     started: [[{ ...sample('leases').started[0]![0], number: 10, key: 2 ** 47 }, [813]]],
   }),
   control(sample('transientFloor')),
+  control(sample('origin')),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

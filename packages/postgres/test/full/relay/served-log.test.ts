@@ -7,7 +7,6 @@ const setUp = usePostgres()
 const REFUSED = expect.stringMatching(
   /^nothing is sent to .* serves another cluster, through a relay to 127.*own schema/,
 )
-const BARRED = expect.stringContaining('and then restart this one')
 
 /** Starts a relay for the tables of `setting` with an outbox of its own, and collects its errors. */
 function relayOf({ schema, pool: own }: Setting, mq: Setting['mq'], pool: object = own, how: RelayOptions = {}) {
@@ -65,7 +64,10 @@ test('a relay to another log sends nothing, and does not take over while the fir
   const first = relayOf(video, video.mq, video.pool, { pollMs: 3_600_000 })
   await sendClip(video)
   const stray = relayOf(video, mail.mq)
-  await expect.poll(() => stray.errors).toContainEqual(BARRED)
+  const renewal = async () => (await video.pool.query(`select renewed_at::text from ${video.table('leases')}`)).rows
+  await refusesAgain(stray)
+  await expect.poll(renewal).not.toEqual(await renewal())
+  await refusesAgain(stray)
   await expect(video.outbox.resend(video.pool, mail.mq)).rejects.toMatchObject({ message: REFUSED })
   await first.close()
   await addClip(video)

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { mayContinue } from '../../../src/relay/withheld-rows.js'
 
 const HOUR_MS = 3_600_000
-const ROW = { run: 'sent', offset: 100, sentMs: Date.UTC(2027, 0, 1) }
+const ROW = { run: 'sent', offset: 100, sentMs: Date.UTC(2027, 0, 1), origin: 'production' }
 const restoredAt = (hours: number) => offsetCeilingAt(ROW.sentMs + hours * HOUR_MS)
 
 test.for<[string, boolean, string, number, [number, number][]]>([
@@ -25,5 +25,14 @@ test.for<[string, boolean, string, number, [number, number][]]>([
     ],
   ],
 ])('a log that %s may continue the log of a row: %s', ([, expected, id, start, skipped]) => {
-  expect(mayContinue({ runs: [{ id, startOffset: start as Offset }], skipped }, ROW)).toBe(expected)
+  expect(mayContinue({ runs: [{ id, startOffset: start as Offset }], skipped, origin: undefined }, ROW)).toBe(expected)
+})
+
+test.for<[string, boolean, string, number]>([
+  ['the same origin', true, 'production', 10],
+  ['another origin', false, 'staging', 10],
+  ['an origin from after its restore', true, 'staging', restoredAt(1)],
+])('a restored log with %s may continue the log of a row: %s', ([, expected, id, start]) => {
+  const log = { runs: [], skipped: [[50, restoredAt(1)] as const], origin: { id, startOffset: start as Offset } }
+  expect([mayContinue(log, ROW), mayContinue(log, { ...ROW, origin: undefined })]).toEqual([expected, true])
 })
