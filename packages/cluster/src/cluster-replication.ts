@@ -327,6 +327,7 @@ export class ClusterReplication implements Replication {
     if (health?.condition.measures?.needsRefill) this.#abortCompaction?.()
     health?.handleSlow?.(this.#replica?.disk.report?.isSlow === true)
     health?.handleFullFollower?.(this.#replica?.leadership?.fullFollowerId(this.#nowMs()))
+    health?.handleFollowersSpace?.(this.#replica?.leadership?.followersResultBytes ?? Number.POSITIVE_INFINITY)
     this.#input((replica, nowMs) => replica.handleTick(nowMs, outageOf(this.#outageFacts, nowMs)))
     this.#input((replica) => this.#compaction.handleTick(replica))
   }

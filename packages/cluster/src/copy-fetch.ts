@@ -25,6 +25,8 @@ export interface WatchedLog {
   handleSlow?(isSlow: boolean): void
   /** Called at each tick, with the follower for whose full disk this leader must refuse publishes. */
   handleFullFollower?(id: string | undefined): void
+  /** Called at each tick, with the bytes of results that fit on the followers which a commit needs. */
+  handleFollowersSpace?(resultBytes: number): void
   /** Makes a small write. On a full disk, it removes index files until the write fits. */
   withIndexSpace?(write: () => Promise<void>): Promise<void>
 }

@@ -170,6 +170,7 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         space: DISK_SPACES[fields.number('space')] ?? 'none',
         syncMs: fields.syncMs(),
         ...(!fields.isDone && fields.refill()),
+        ...(!fields.isDone && { resultSpaceBytes: fields.number('space for results') }),
       }
     case TYPE.majorityDisks:
       return { kind: 'majorityDisks', haveSpace: fields.number('space') === 1, syncMs: fields.syncMs() }
@@ -248,7 +249,8 @@ function syncedFields({ offset, scrubbedTo, disk, compaction }: ReplicaMessage &
   return disk === undefined ? fields.slice(0, scrubbedTo === undefined ? 1 : 2) : fields
 }
 
-function refillFields({ logBytesMax, needsRefill }: ReplicaMessage & { kind: 'disk' }): unknown[] {
+function refillFields({ logBytesMax, needsRefill, resultSpaceBytes }: ReplicaMessage & { kind: 'disk' }): unknown[] {
+  if (resultSpaceBytes !== undefined) return [logBytesMax ?? null, Number(needsRefill === true), resultSpaceBytes]
   if (needsRefill) return [logBytesMax ?? null, 1]
   return logBytesMax === undefined ? [] : [logBytesMax]
 }

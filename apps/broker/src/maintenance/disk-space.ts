@@ -59,6 +59,11 @@ export class DiskSpace {
   #logBytes = 0
   /** Appended bytes that {@link #freeBytes} does not count yet. */
   #writtenBytes = 0
+  /** All bytes that were ever appended, and those of them that were committed at the last two ticks of a cluster. */
+  #appendedBytes = 0
+  #committedBytes: readonly [older: number, newer: number] = [0, 0]
+  /** The value of {@link #appendedBytes} up to which results fit on the followers. */
+  #followersEndBytes = Number.POSITIVE_INFINITY
   #isChecking = false
   #isUnknown = false
   #isLow = false
@@ -122,7 +127,13 @@ export class DiskSpace {
 
   /** Bytes that the results of running jobs may still take. It counts every append, because many jobs end at once. */
   get resultSpaceBytes(): number {
-    if (this.#stalled !== undefined || this.#fullFollowerId !== undefined) return 0
+    if (this.#fullFollowerId !== undefined) return 0
+    return Math.max(0, Math.min(this.ownResultBytes, this.#followersEndBytes - this.#appendedBytes))
+  }
+
+  /** The same for this disk alone. @internal */
+  get ownResultBytes(): number {
+    if (this.#stalled !== undefined) return 0
     return Math.max(0, this.#freeNowBytes - DISK_RESULTS_LEFT_SHARE * this.#reserveBytes)
   }
 
@@ -178,6 +189,7 @@ export class DiskSpace {
   /** Counts appended bytes, and checks the disk at once if they may have changed the level of its space. */
   handleAppended(bytes: number): void {
     this.#writtenBytes += bytes
+    this.#appendedBytes += bytes
     if (this.#freeBytes === undefined || this.#hasRunOut || this.#isChecking) return
     if (this.#freeBytes - this.#writtenBytes < (this.#isLow ? this.#cleanerBytes : this.#reserveBytes))
       void this.#check()
@@ -199,6 +211,13 @@ export class DiskSpace {
     if (id === this.#fullFollowerId) return
     this.#fullFollowerId = id
     this.#notify()
+  }
+
+  /** Called at each tick of a cluster. The followers' reports may lack what was committed since two ticks. @internal */
+  handleFollowersSpace(resultBytes: number): void {
+    const [older, newer] = this.#committedBytes
+    this.#followersEndBytes = older + resultBytes
+    this.#committedBytes = [newer, this.#appendedBytes - (this.#options.unsyncedBytes?.() ?? 0)]
   }
 
   async #check(): Promise<void> {

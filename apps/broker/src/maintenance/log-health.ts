@@ -17,7 +17,10 @@ export interface LogHealthOptions {
   readonly brokerLog: BrokerLog
   /** Whether the log waits for something that has its own report: space on the disk, or a file descriptor. */
   isExcused(): boolean
-  readonly disk: Pick<DiskSpace, 'space' | 'logBytes' | 'logBytesMax' | 'handleFullFollower'>
+  readonly disk: Pick<
+    DiskSpace,
+    'space' | 'logBytes' | 'logBytesMax' | 'ownResultBytes' | 'handleFullFollower' | 'handleFollowersSpace'
+  >
   /** Runs `work` between two cleanings, with the offset below which the log may be cleaned. */
   betweenCleanings<T>(work: (cleanableTo: Offset) => Promise<T>): Promise<T>
 }
@@ -63,9 +66,15 @@ export class LogHealth implements WatchedLog {
 
   get condition(): OwnCondition {
     const waitMs = Math.max(this.#writes.longestMs, this.#reads.longestMs)
-    const { space, logBytes, logBytesMax } = this.#options.disk
+    const { space, logBytes, logBytesMax, ownResultBytes } = this.#options.disk
     const needsRefill = [...this.#blockedReplays.values()].some((damage) => damage.isCleanedElsewhere)
-    const measures = { space, logBytesMax, syncMs: this.#syncs.syncMs, ...(needsRefill && { needsRefill }) }
+    const measures = {
+      space,
+      logBytesMax,
+      syncMs: this.#syncs.syncMs,
+      ...(needsRefill && { needsRefill }),
+      ...(Number.isFinite(ownResultBytes) && { resultSpaceBytes: Math.floor(ownResultBytes) }),
+    }
     return { waitMs, stalledMs: this.#stalledMs, fault: this.#stall ?? this.#damage, measures, logBytes }
   }
 
@@ -109,6 +118,10 @@ export class LogHealth implements WatchedLog {
 
   handleFullFollower(id: string | undefined): void {
     this.#options.disk.handleFullFollower(id)
+  }
+
+  handleFollowersSpace(resultBytes: number): void {
+    this.#options.disk.handleFollowersSpace(resultBytes)
   }
 
   withIndexSpace(write: () => Promise<void>): Promise<void> {

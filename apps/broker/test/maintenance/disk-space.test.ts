@@ -296,3 +296,16 @@ describe('between two checks', () => {
     expect(space.diskFullError).toBeUndefined()
   })
 })
+
+test("results take no more than the followers' space, less what their reports may lack", async () => {
+  const { space, disk } = await watched(1_000 * MIB)
+  const leftAfterTick = (reportedMib: number) => {
+    space.handleFollowersSpace(reportedMib * MIB)
+    return space.resultSpaceBytes / MIB
+  }
+  expect(leftAfterTick(30)).toBe(30)
+  space.handleAppended((disk.unsyncedBytes = 10 * MIB))
+  expect([space.resultSpaceBytes / MIB, leftAfterTick(30)]).toEqual([20, 20])
+  disk.unsyncedBytes = 0
+  expect([20, 20, 20, Number.POSITIVE_INFINITY].map(leftAfterTick)).toEqual([10, 10, 20, 940])
+})

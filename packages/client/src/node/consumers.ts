@@ -188,5 +188,5 @@ async function untilAborted(
 function missedQos0Text(group: string): string {
   return isOfQueue(group)
     ? `the queue ${JSON.stringify(queueOf(group))} does not get the QoS 0 messages that are published to the topic of that name, because a queue has only the jobs that are added to it; to get them, use mq.worker with a group`
-    : `the group ${JSON.stringify(group)} misses messages that are published with QoS 0, because the broker does not store them; set storeQos0: true to get them, or storeQos0: false if they are to be skipped`
+    : `the group ${JSON.stringify(group)} misses messages that are published with QoS 0, because the broker does not store them, or its disk is short; set storeQos0: true to get them, or storeQos0: false if they are to be skipped`
 }

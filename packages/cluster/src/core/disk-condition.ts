@@ -33,6 +33,8 @@ export interface DiskMeasures {
   readonly logBytesMax?: number | undefined
   /** Whether its replay waits at a damaged batch that the other brokers have cleaned away. */
   readonly needsRefill?: boolean
+  /** Bytes that the results of jobs may still take. Undefined: there is no known limit. */
+  readonly resultSpaceBytes?: number | undefined
 }
 
 /** The measures of a disk, and whether it has stayed much slower than a majority. */

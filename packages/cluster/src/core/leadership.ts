@@ -195,6 +195,14 @@ export class Leadership {
       .find(({ replica }) => !includesReplica(leaving, replica))?.replica.id
   }
 
+  /** Bytes of results for which enough followers have reported space, so that a majority could store them. */
+  get followersResultBytes(): number {
+    const spaces = [...this.#followers.values()]
+      .filter((follower) => follower.isLinked && this.#counts(follower))
+      .map(({ report }) => report?.resultSpaceBytes ?? Number.POSITIVE_INFINITY)
+    return spaces.sort((a, b) => b - a)[copiesMin(this.#replicas) - 2] ?? Number.POSITIVE_INFINITY
+  }
+
   /** Sends followers the batches that were just written here and are still being synced. */
   handleWritten(): void {
     for (const follower of this.#followers.values()) follower.readOn()

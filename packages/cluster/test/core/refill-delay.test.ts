@@ -163,3 +163,15 @@ test.each([0, 300])('R28: a follower that cannot replay is refilled, if another 
   expect(inSync()).not.toContain(small.node.id)
   expect(reset).toHaveBeenLastCalledWith(0)
 })
+
+test('R28: results are bounded by the follower with more space, or by the only one that runs', async () => {
+  const { clock, leader, small, other } = await scene()
+  const bounds = (leader.node.health.handleFollowersSpace = vi.fn())
+  const boundNow = () => clock.run(1000).then(() => bounds.mock.lastCall![0])
+  set(small, { measures: { ...SOUND, resultSpaceBytes: MIB } })
+  expect(await boundNow()).toBe(Number.POSITIVE_INFINITY)
+  set(other, { measures: { ...SOUND, resultSpaceBytes: 7 * MIB } })
+  expect(await boundNow()).toBe(7 * MIB)
+  other.crash()
+  expect(await boundNow()).toBe(MIB)
+})

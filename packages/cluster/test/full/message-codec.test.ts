@@ -26,6 +26,7 @@ const MESSAGES: readonly ReplicaMessage[] = [
     epochStarts,
   },
   { kind: 'disk', isBusy: false, isSlow: false, space: 'none', syncMs: undefined, logBytesMax: 2 ** 40 },
+  { kind: 'disk', isBusy: false, isSlow: false, space: 'low', syncMs: 3, resultSpaceBytes: 2 ** 40 },
   { kind: 'disk', isBusy: false, isSlow: false, space: 'ample', syncMs: 1, needsRefill: true },
   { kind: 'disk', isBusy: true, isSlow: false, space: 'low', syncMs: undefined },
   { kind: 'disk', isBusy: false, isSlow: true, space: 'ample', syncMs: 300 },

@@ -91,7 +91,7 @@ export class Qos0Messages {
         entry.missed += recordCountOf(batch)
         entry.missedMs = appendTimeMsOf(batch)
       }
-      if (!this.#storing.has(entry.name)) coordinator?.notices.notifyMissedQos0(coordinator.members)
+      if (Number.isFinite(entry.keptMs)) coordinator?.notices.notifyMissedQos0(coordinator.members)
     }
   }
 

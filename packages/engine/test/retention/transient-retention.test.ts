@@ -157,3 +157,12 @@ test('a later subscriber does not hear of removed ones as missed', () => {
   expect(bench.sent.get(2)!.filter(({ type }) => type === PacketType.MISSED)).toEqual([])
   expect(bench.takeTexts(2)).toEqual(['QoS 1'])
 })
+
+test('a worker hears that a short disk keeps them out', () => {
+  const bench = new TransientBench()
+  bench.join(1, 'g')
+  bench.take(1)
+  bench.isDiskShort = true
+  bench.publishFrom('jobs/a', ['live'], QOS_0)
+  expect(bench.take(1)).toMatchObject([{ hasMissedQos0: true }])
+})

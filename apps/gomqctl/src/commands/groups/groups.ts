@@ -392,7 +392,8 @@ function backlogText(group: GroupInfo): string {
 }
 
 function qos0Hint({ name, missedQos0, storeQos0, qos0TtlMs }: GroupInfo): string | undefined {
-  if (missedQos0 === undefined || storeQos0 || qos0TtlMs) return undefined
+  if (missedQos0 === undefined || storeQos0) return undefined
+  if (qos0TtlMs) return `${name} has missed ${missedQos0} QoS 0 messages while the disk was short; see 'gomqctl disk'`
   return `${name} has missed ${missedQos0} of its messages, because QoS 0 is not stored; 'gomqctl groups set ${name} --store-qos0 on' stores such messages`
 }
 

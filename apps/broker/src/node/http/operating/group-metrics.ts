@@ -67,8 +67,8 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
   },
   {
     name: 'gomq_group_missed_messages',
-    help: 'Messages that retention removed before they were delivered, since the group was created.',
-    numberOf: ({ view }) => view.missed?.count ?? 0,
+    help: 'Messages that retention removed before they were delivered, since the group was created, and QoS 0 messages that a short disk kept out under this leader.',
+    numberOf: ({ view }) => (view.missed?.count ?? 0) + (view.qos0KeptMs > 0 ? (view.missedQos0 ?? 0) : 0),
   },
   {
     name: 'gomq_group_window_full',
