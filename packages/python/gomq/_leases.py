@@ -154,7 +154,8 @@ class Leases:
         except GomqError as error:
             if isinstance(error, (InvalidValueError, NoRoomError)) and len(batch) > 1:
                 # One result must not keep the others from counting.
-                return all([self._settle([settlement]) for settlement in batch])
+                stored = [self._settle([settlement]) for settlement in batch]
+                return all(stored)
             if isinstance(error, NoRoomError):
                 self._waiting.extend(batch)
                 return False
