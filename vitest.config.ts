@@ -87,8 +87,8 @@ const shared = {
   server: { deps: { external: [/\/dist\//] } },
 }
 
-/** For tests with real processes. Environment variables go back by themselves. */
-const e2e = { ...shared, unstubEnvs: true, env: withoutExtraCertificates }
+/** For tests with real processes, of which a cluster takes a minute even alone. Variables go back by themselves. */
+const e2e = { ...shared, ...timeouts(300_000), unstubEnvs: true, env: withoutExtraCertificates }
 
 const ROOT = import.meta.dirname
 const PACKAGES = packagesOf(ROOT)

@@ -93,11 +93,13 @@ test('a row that has got the seq of a sent one, as on a promoted standby, is not
     `${FAIL}; create trigger fault before delete on ${table('outbox')} for each row execute function fail()`,
   )
   await commit((client) => outbox.publish(client, 't/a', 'first'))
-  await rounds.next()
-  await expect(rounds.next()).rejects.toThrow('cannot note what it sends')
+  const drain = async () => {
+    while (await rounds.next());
+  }
+  await expect(drain()).rejects.toThrow('cannot note what it sends')
   await pool.query(`drop trigger fault on ${table('outbox')}; truncate ${table('outbox')} restart identity`)
   await commit((client) => outbox.publish(client, 't/a', 'second'))
-  while (await rounds.next());
+  await drain()
   expect(await values()).toEqual(['first', 'second'])
 })
 
