@@ -769,7 +769,10 @@ export const samplePackets: [name: string, packet: Packet][] = [
       offset: 7,
     },
   ],
-  ['fenceresp', { type: PacketType.FENCERESP, requestId: 44, logEndOffset: 900, skipped: [10, 800], denied: ['b'], origin: null }],
+  [
+    'fenceresp',
+    { type: PacketType.FENCERESP, requestId: 44, logEndOffset: 900, skipped: [10, 800], denied: ['b'], origin: null },
+  ],
   [
     'writes',
     {
