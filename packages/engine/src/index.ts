@@ -106,6 +106,7 @@ export { accountOf, signedUserOf } from './state/users/signed-user.js'
 export {
   ANONYMOUS,
   CONSOLE_TOKEN_PREFIX,
+  type FileVersion,
   isOidcSecret,
   MONITOR_ROLE,
   OIDC_SECRET_PREFIX,

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { OperationName } from '@gomq/api'
 import { connect } from '@gomq/client'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -73,7 +74,7 @@ async function start(count: number) {
   }
   reload()
   await expect.poll(() => leader.stderr).toContain(APPLIED)
-  return { broker, leader, cluster, root, loginOf, reload }
+  return { file, broker, leader, cluster, root, loginOf, reload }
 }
 type Scene = Awaited<ReturnType<typeof start>>
 
@@ -243,4 +244,27 @@ test('a new leader keeps the users and locks of a file that only the leader befo
     .toContain('--users-file is applied')
   await expect.poll(outcome).toBe('AUTH_FAILED')
   await expect.poll(() => root('listUsers')).toHaveProperty('items.length', 4)
+})
+
+test('a new leader with an older copy of the file unlocks no user', async () => {
+  const { file, broker, leader, cluster, loginOf, reload } = await start(3)
+  const leaver = basicOf(await loginOf('leaver'))
+  const outcome = async () => (await ask(broker, leaver, 'listUsers')).outcome
+  const others = cluster!.others(leader)
+  const logged = () => others.map(({ stderr }) => stderr).join()
+  writeFileSync(`${file}.old`, readFileSync(file))
+  await delay(15)
+  reload('leaver')
+  await expect.poll(outcome).toBe('AUTH_FAILED')
+  // The brokers share a path, which from now on shows the older copy.
+  rmSync(file)
+  symlinkSync(`${file}.old`, file)
+  await leader.stop()
+  await expect.poll(logged).toContain('--users-file is not applied')
+  await expect.poll(outcome).toBe('AUTH_FAILED')
+
+  writeFileSync(file, readFileSync(file))
+  for (const { pid } of others) process.kill(pid, 'SIGHUP')
+  await expect.poll(outcome).toBe('ok')
+  await expect.poll(logged).toContain('are unlocked')
 })

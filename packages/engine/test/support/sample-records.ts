@@ -265,4 +265,5 @@ export const RECORDS: ControlRecord[] = [
     progress: [[812, Uint8Array.of(50)]],
   },
   { kind: 'usersFile', names: ['ann'], isInFile: false },
+  { kind: 'appliedFile', user: 'bob', file: { id: 'secrets/bob', changedMs: 1_767_225_600_000 } },
 ]

@@ -1,4 +1,4 @@
-import type { User, UserChange } from '@gomq/engine'
+import type { FileVersion, User, UserChange } from '@gomq/engine'
 import { isOidcSecret } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 import { clearInterval, setInterval } from '@gomq/protocol/node'
@@ -6,17 +6,21 @@ import type { Broker } from '../../broker.js'
 import type { BrokerLog } from '../../broker-log.js'
 import type { Authentication } from '../../clients/authentication.js'
 import { isPassword } from './secrets.js'
-import { administratorsIn, type DeclaredUser, readUsersFile, type UsersFile } from './users-file.js'
+import { administratorsIn, type DeclaredUser, readUsersFile, type UsersFile, type UsersFileCopy } from './users-file.js'
 
 /** Interval between checks whether this broker of a cluster has started to lead, and must apply the file. */
 const CHECK_INTERVAL_MS = 250
 
 const NAMES_PER_RECORD = 1_000
-const LOGGED_NAMES_MAX = 20
+
+const LOCKED = 'users who were deleted from --users-file are locked'
+const UNLOCKED = 'users who are back in --users-file are unlocked'
 
 /** Options and dependencies of declared users. */
 export interface DeclaredUsersOptions {
   readonly file: string
+  /** Whether the broker is in no cluster, so that the file has no other copies. */
+  readonly isAlone: boolean
   readonly broker: Broker
   readonly authentication: Authentication
   readonly log: BrokerLog
@@ -26,10 +30,13 @@ export interface DeclaredUsersOptions {
  * Users and roles that a file declares. A broker creates or changes them as the file says when it begins to lead, and
  * when it reads the file again as the leader. The log notes which users the file has. A user who is deleted from it is
  * locked until the file has it again. Other users, and all roles, stay as they are.
+ *
+ * In a cluster the copy that was written last wins, so that a failover does not bring back access. The log notes the
+ * version of the users file, and of the file behind each password. A leader does not apply an older copy.
  */
 export class DeclaredUsers {
   readonly #options: DeclaredUsersOptions
-  #declaration: UsersFile
+  #declaration: UsersFileCopy
   /** The epoch in which the file was last applied. */
   #saidIn: number | undefined
   #isSaying = false
@@ -38,7 +45,7 @@ export class DeclaredUsers {
   #isReading = false
   readonly #timer: NodeJS.Timeout
 
-  private constructor(options: DeclaredUsersOptions, declaration: UsersFile) {
+  private constructor(options: DeclaredUsersOptions, declaration: UsersFileCopy) {
     this.#options = options
     this.#declaration = declaration
     this.#timer = setInterval(() => void this.#check().catch((error) => this.#report(error)), CHECK_INTERVAL_MS).unref()
@@ -80,7 +87,11 @@ export class DeclaredUsers {
   /** Reads and applies the file again. Errors are logged. If the file cannot be parsed, nothing changes. */
   async renew(): Promise<void> {
     try {
-      this.#declaration = await readUsersFile(this.#options.file)
+      const read = await readUsersFile(this.#options.file)
+      const [version, before] = [read.version, this.#declaration.version]
+      // A symbolic link was switched back. That has not changed the time of the file to which it points.
+      const isSwitched = version.id !== before.id && version.changedMs < before.changedMs
+      this.#declaration = isSwitched ? { ...read, version: { ...version, changedMs: Date.now() } } : read
     } catch (error) {
       return this.#report(error as Error, 'nothing was changed')
     }
@@ -92,7 +103,7 @@ export class DeclaredUsers {
     clearInterval(this.#timer)
   }
 
-  /** A new leader reads the file again. What it read as a follower would undo the locks of the leader before it. */
+  /** A new leader reads the file again, because it may have changed since the last reload. */
   async #check(): Promise<void> {
     const { broker, file } = this.#options
     const { epoch } = broker.cluster
@@ -115,40 +126,15 @@ export class DeclaredUsers {
   }
 
   async #say(): Promise<void> {
-    const { broker, log } = this.#options
+    const { broker } = this.#options
     const { epoch } = broker.cluster
     if (this.#isSaying || broker.state !== 'serving' || this.#saidIn === epoch) return
     this.#saidIn = undefined
     this.#isSaying = true
     const declaration = this.#declaration
     try {
-      const applied = this.#withoutOidcUsers(declaration)
-      const names = new Set(applied.users.map(({ name }) => name))
-      // Locking comes first, so that no mistake in the file prevents it. Unlocking waits for the new passwords.
-      const deleted = broker.users!.declared().filter((name) => !names.has(name))
-      await this.#note(deleted, false)
-      if (deleted.length > 0)
-        log.info(
-          { count: deleted.length, users: deleted.slice(0, LOGGED_NAMES_MAX) },
-          'users who were deleted from --users-file are locked',
-        )
-      let count = 0
-      for await (const change of this.#changes(applied)) {
-        await broker
-          .command(({ users }, nowMs) => users.change(change, nowMs))
-          .catch((cause: GomqError) => {
-            throw new GomqError(cause.code, `${nameOf(change)}: ${cause.message}`, { cause })
-          })
-        count++
-      }
-      await this.#note([...names.difference(new Set(broker.users!.declared()))], true)
+      if (await this.#adopt(declaration.version)) await this.#apply(this.#withoutOidcUsers(declaration))
       this.#saidIn = epoch
-      const otherUsers = broker.users!.count - applied.users.length
-      const outcome =
-        otherUsers === 0
-          ? 'users and roles are as --users-file says'
-          : '--users-file is applied, and other users exist too'
-      if (count > 0) log.info({ changes: count, otherUsers }, outcome)
     } catch (error) {
       // No other retry in this epoch: it would fail in the same way, and hashing passwords is slow.
       if (!(error instanceof GomqError && error.retriable)) this.#saidIn = epoch
@@ -158,6 +144,48 @@ export class DeclaredUsers {
       // The file was read again meanwhile. The timer applies the new content.
       if (this.#declaration !== declaration) this.#saidIn = undefined
     }
+  }
+
+  /**
+   * Notes the file's version before anything is changed, so that an older copy cannot undo a half-applied file either.
+   * @returns false if the cluster has applied a newer file
+   */
+  async #adopt(file: FileVersion): Promise<boolean> {
+    const { broker, isAlone, log } = this.#options
+    const applied = broker.users!.appliedFile(null)
+    if (isAlone || applied?.id === file.id) return true
+    if (applied !== undefined && file.changedMs < applied.changedMs) {
+      log.warn(
+        timesOf(file, applied),
+        '--users-file is not applied, because it is older than the one that the cluster has applied; give this broker the current file, or touch this one, and reload it',
+      )
+      return false
+    }
+    await this.#change({ kind: 'appliedFile', user: null, file })
+    return true
+  }
+
+  async #apply(file: UsersFile): Promise<void> {
+    const { broker, log } = this.#options
+    const known = broker.users!
+    const names = new Set(file.users.map(({ name }) => name))
+    // Locking comes first, so that no mistake in the file prevents it. Unlocking waits for the new passwords.
+    const deleted = known.declared().filter((name) => !names.has(name))
+    await this.#note(deleted, false)
+    let count = 0
+    for await (const change of this.#changes(file)) {
+      await this.#change(change).catch((cause: GomqError) => {
+        throw new GomqError(cause.code, `${nameOf(change)}: ${cause.message}`, { cause })
+      })
+      count++
+    }
+    await this.#note([...names.difference(new Set(known.declared()))], true)
+    const otherUsers = known.count - file.users.length
+    const outcome =
+      otherUsers === 0
+        ? 'users and roles are as --users-file says'
+        : '--users-file is applied, and other users exist too'
+    if (count > 0) log.info({ changes: count, otherUsers }, outcome)
   }
 
   /** A name that a sign-in has taken must not prevent a start: only a running broker can remove its user. */
@@ -173,11 +201,32 @@ export class DeclaredUsers {
     return { roles, users: users.filter((user) => !isTaken(user)) }
   }
 
-  async #note(names: readonly string[], isInFile: boolean): Promise<void> {
-    for (let at = 0; at < names.length; at += NAMES_PER_RECORD) {
-      const change = { kind: 'usersFile', names: names.slice(at, at + NAMES_PER_RECORD), isInFile } as const
-      await this.#options.broker.command(({ users }, nowMs) => users.change(change, nowMs))
+  /** Notes whether the file has these users, and logs those whom this locks or unlocks. */
+  async #note(all: readonly string[], isInFile: boolean): Promise<void> {
+    const { broker, log } = this.#options
+    for (let at = 0; at < all.length; at += NAMES_PER_RECORD) {
+      const names = all.slice(at, at + NAMES_PER_RECORD)
+      const users = names.filter((name) => broker.users!.isLocked(name) === isInFile)
+      await this.#change({ kind: 'usersFile', names, isInFile })
+      if (users.length > 0) log.info({ count: users.length, users }, isInFile ? UNLOCKED : LOCKED)
     }
+  }
+
+  async #change(change: UserChange): Promise<void> {
+    await this.#options.broker.command(({ users }, nowMs) => users.change(change, nowMs))
+  }
+
+  /** Whether the user's password is from a newer copy of its file than this broker has. */
+  #hasNewerPassword({ name, passwordFile }: DeclaredUser): boolean {
+    const { broker, isAlone, log } = this.#options
+    const applied = broker.users!.appliedFile(name)
+    if (isAlone || passwordFile === undefined || applied?.id !== passwordFile.id) return false
+    if (passwordFile.changedMs >= applied.changedMs) return false
+    log.warn(
+      { user: name, ...timesOf(passwordFile, applied) },
+      'a password file is not applied, because it is older than the one that the cluster has applied; give this broker the current file, or touch this one, and reload it',
+    )
+    return true
   }
 
   /**
@@ -185,16 +234,17 @@ export class DeclaredUsers {
    * Administrators are next, because the first user must be an administrator.
    */
   async *#changes({ roles, users }: UsersFile): AsyncGenerator<DeclaredChange> {
-    const { broker, authentication } = this.#options
+    const { broker, authentication, isAlone } = this.#options
     const known = broker.users!
     for (const role of roles) if (!isSame(known.role(role.name), role)) yield { kind: 'putRole', role }
     for (const user of new Set([...administratorsIn({ roles, users }), ...users])) {
-      const { password, ...fields } = user
+      const { password, passwordFile: file, ...fields } = user
       const before = known.get(user.name)
       const isKept =
         before !== undefined &&
         (password === undefined ||
-          (password === null ? before.secret === null : await isPassword(password, before.secret ?? '')))
+          (password === null ? before.secret === null : await isPassword(password, before.secret ?? '')) ||
+          this.#hasNewerPassword(user))
       if (!isKept && password === undefined)
         throw new GomqError(
           'CONFIG_INVALID',
@@ -202,8 +252,9 @@ export class DeclaredUsers {
         )
       const secret = isKept ? before.secret : password == null ? null : await authentication.secretOf(password)
       const wanted: User = { ...fields, secret }
-      if (before === undefined) yield { kind: 'addUser', user: wanted, isInFile: true }
-      else if (!isSame(before, wanted)) yield { kind: 'changeUser', name: user.name, fields: wanted }
+      const passwordFile = isKept || isAlone ? undefined : file
+      if (before === undefined) yield { kind: 'addUser', user: wanted, isInFile: true, passwordFile }
+      else if (!isSame(before, wanted)) yield { kind: 'changeUser', name: user.name, fields: wanted, passwordFile }
     }
   }
 }
@@ -213,6 +264,13 @@ type DeclaredChange = Extract<UserChange, { readonly kind: 'putRole' | 'addUser'
 function nameOf(change: DeclaredChange): string {
   if (change.kind === 'putRole') return `the role ${JSON.stringify(change.role.name)}`
   return `the user ${JSON.stringify(change.kind === 'addUser' ? change.user.name : change.name)}`
+}
+
+function timesOf(own: FileVersion, applied: FileVersion): { changedAt: string; appliedChangedAt: string } {
+  return {
+    changedAt: new Date(own.changedMs).toISOString(),
+    appliedChangedAt: new Date(applied.changedMs).toISOString(),
+  }
 }
 
 /** Whether nothing has to change. An empty list and a missing one are the same. */

@@ -1,7 +1,8 @@
-import { readFile } from 'node:fs/promises'
+import { hash } from 'node:crypto'
+import { readFile, stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { OPERATIONS, oneOf, parseFields, permissionsIn, refuse, text } from '@gomq/api'
-import type { Role, User } from '@gomq/engine'
+import type { FileVersion, Role, User } from '@gomq/engine'
 import { decodeFileText, GomqError, parseJsonFile } from '@gomq/protocol'
 import { passwordIn } from './password-file.js'
 
@@ -23,6 +24,8 @@ const NO_PERMISSIONS = { publish: [], subscribe: [], administer: [], deny: [] }
 export interface DeclaredUser extends Omit<User, 'secret'> {
   /** Null: the user logs in with a certificate. Undefined: the file does not set the password. */
   readonly password: string | null | undefined
+  /** Set if the password is from a file. */
+  readonly passwordFile: FileVersion | undefined
 }
 
 /** The content of a file of users. */
@@ -31,17 +34,24 @@ export interface UsersFile {
   readonly users: readonly DeclaredUser[]
 }
 
+/** A file of users as one broker has read it. */
+export interface UsersFileCopy extends UsersFile {
+  readonly version: FileVersion
+}
+
 /**
  * Reads the file of `--users-file`.
  * @throws GomqError CONFIG_INVALID  names the user or role that cannot be used
  */
-export async function readUsersFile(file: string): Promise<UsersFile> {
+export async function readUsersFile(file: string): Promise<UsersFileCopy> {
   try {
-    const content = parseJsonFile(decodeFileText(await readFile(file)))
+    const [bytes, changedMs] = await readDated(file, (path) => readFile(path))
+    const content = parseJsonFile(decodeFileText(bytes))
     if (!isObject(content)) return refuse('holds no object; write { "roles": [], "users": [] }')
     const unknown = Object.keys(content).find((key) => key !== 'roles' && key !== 'users')
     if (unknown !== undefined) return refuse(`holds ${JSON.stringify(unknown)}; it may hold "roles" and "users"`)
     return {
+      version: { id: hash('sha256', bytes, 'base64url'), changedMs },
       roles: await entriesOf(content, 'role', (entry) => {
         const fields = parseFields(ROLE_FIELDS, entry, 'field')
         return { ...NO_PERMISSIONS, ...permissionsIn(fields), name: fields.name }
@@ -98,12 +108,21 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
 async function declaredUser(entry: Readonly<Record<string, unknown>>, directory: string): Promise<DeclaredUser> {
   const { name, roles = [], passwordFile, login, ...fields } = parseFields(USER_ENTRY, entry, 'field')
   if (passwordFile !== undefined && login !== undefined) refuse('it has a passwordFile and a login; use one of the two')
-  const password = passwordFile === undefined ? undefined : await passwordIn(resolve(directory, passwordFile))
-  return {
-    ...NO_PERMISSIONS,
-    ...permissionsIn(fields),
-    name,
-    roles,
-    password: login === undefined ? password : null,
-  }
+  const user = { ...NO_PERMISSIONS, ...permissionsIn(fields), name, roles }
+  if (passwordFile === undefined) return { ...user, password: login === undefined ? undefined : null, passwordFile }
+  const [password, changedMs] = await readDated(resolve(directory, passwordFile), passwordIn)
+  return { ...user, password, passwordFile: { id: passwordFile, changedMs } }
+}
+
+/**
+ * Reads a file, with the time of its last change. That is the `ctime`, because `mv` and `cp -p` put a file back with
+ * its old `mtime`. The time is taken first, so that old content never gets the time of a later write.
+ */
+async function readDated<T>(
+  file: string,
+  read: (file: string) => Promise<T>,
+): Promise<[content: T, changedMs: number]> {
+  // `read` reports a file that is missing.
+  const stats = await stat(file).catch(() => undefined)
+  return [await read(file), Math.floor(stats?.ctimeMs ?? 0)]
 }

@@ -1,5 +1,5 @@
 import type { RecordFormats } from '../feature.js'
-import type { Role, Token, User } from './user.js'
+import type { FileVersion, Role, Token, User } from './user.js'
 
 /**
  * Control records of users, roles and tokens. Each record is complete, and replaces the earlier one with the same name.
@@ -14,6 +14,8 @@ export type UserRecord =
   | { readonly kind: 'token'; readonly token: Token }
   /** These users are in the users file, or were deleted from it and are locked. Older versions skip it. */
   | { readonly kind: 'usersFile'; readonly names: readonly string[]; readonly isInFile: boolean }
+  /** A cluster has taken its users from this users file, or a user's password from this file. Older versions skip it. */
+  | { readonly kind: 'appliedFile'; readonly user: string | null; readonly file: FileVersion }
 
 /** The on-disk format of each {@link UserRecord}. */
 export const USER_RECORDS: RecordFormats<UserRecord> = {
@@ -49,6 +51,11 @@ export const USER_RECORDS: RecordFormats<UserRecord> = {
     type: 133,
     toBody: ({ names, isInFile }) => [names, isInFile],
     fromBody: ([names, isInFile]) => ({ kind: 'usersFile', names, isInFile }),
+  },
+  appliedFile: {
+    type: 134,
+    toBody: ({ user, file }) => [user, file.id, file.changedMs],
+    fromBody: ([user, id, changedMs]) => ({ kind: 'appliedFile', user, file: { id, changedMs } }),
   },
   token: {
     type: 24,

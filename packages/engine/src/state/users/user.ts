@@ -85,3 +85,11 @@ export interface Token {
   /** Milliseconds since 1970; null: it does not expire. */
   readonly expiresAtMs: number | null
 }
+
+/** One broker's copy of the users file, or of a password file. */
+export interface FileVersion {
+  /** For the users file, a hash of its bytes. For a password file, its path as the users file gives it. */
+  readonly id: string
+  /** When the file was last changed on that broker's machine, in ms since 1970. */
+  readonly changedMs: number
+}

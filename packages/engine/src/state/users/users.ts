@@ -1,6 +1,6 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { StateRows } from '../state-rows.js'
-import { ANONYMOUS, hasPassword, type Permissions, type Role, type Token, type User } from './user.js'
+import { ANONYMOUS, type FileVersion, hasPassword, type Permissions, type Role, type Token, type User } from './user.js'
 import { roleFields, tokenFields, USER_RECORDS, type UserRecord } from './user-records.js'
 
 /** A value with the offset of the record that last changed it. */
@@ -54,8 +54,16 @@ export class Users implements Feature {
       entries: () => Array.from(this.#isInFile, ([name, isInFile]) => [name, Number(isInFile)]),
       restore: (rows) => this.#isInFile.set(rows.text(), rows.number() === 1),
     },
+    {
+      kind: 134,
+      isSkippable: true,
+      entries: () =>
+        Array.from(this.#appliedFiles, ([user, { id, changedMs }]) => [user === null ? [] : [user], id, changedMs]),
+      restore: (rows) => this.#appliedFiles.set(rows.texts()[0] ?? null, { id: rows.text(), changedMs: rows.number() }),
+    },
   ]
   readonly #isInFile = new Map<string, boolean>()
+  readonly #appliedFiles = new Map<string | null, FileVersion>()
   readonly #users = new Map<string, Entry<User>>()
   readonly #roles = new Map<string, Entry<Role>>()
   /** By user and name of the token. */
@@ -115,6 +123,11 @@ export class Users implements Feature {
   /** The names of the users that the users file had when it was last applied. */
   declared(): string[] {
     return [...this.#isInFile.keys()].filter((name) => this.#isInFile.get(name))
+  }
+
+  /** The file from which a cluster last took this user's password; for null, the users file that it last applied. */
+  appliedFile(user: string | null): FileVersion | undefined {
+    return this.#appliedFiles.get(user)
   }
 
   role(name: string): Role | undefined {
@@ -189,6 +202,7 @@ export class Users implements Feature {
     if (record.kind === 'user') this.#putUser(record.user, offset)
     else if (record.kind === 'role') this.#putRole(record.role, offset)
     else if (record.kind === 'token') this.#putToken(record.token, offset)
+    else if (record.kind === 'appliedFile') this.#appliedFiles.set(record.user, record.file)
     else if (record.kind === 'usersFile') {
       for (const name of record.names) if (this.#users.has(name)) this.#isInFile.set(name, record.isInFile)
       this.#version++
@@ -197,6 +211,7 @@ export class Users implements Feature {
     } else if (record.kind === 'removeUser') {
       if (this.#remove(this.#users, record.name, offset)) this.#secretChangedAt.delete(record.name)
       this.#isInFile.delete(record.name)
+      this.#appliedFiles.delete(record.name)
       this.#removeTokens(record.name, offset)
     }
   }
@@ -221,6 +236,7 @@ export class Users implements Feature {
     for (const [name, entry] of this.#users) copy.#users.set(name, entry)
     for (const [name, entry] of this.#roles) copy.#roles.set(name, entry)
     for (const [name, isInFile] of this.#isInFile) copy.#isInFile.set(name, isInFile)
+    for (const [user, file] of this.#appliedFiles) copy.#appliedFiles.set(user, file)
     for (const [key, entry] of this.#tokens) copy.#tokens.set(key, entry)
     for (const [secret, token] of this.#tokensBySecret) copy.#tokensBySecret.set(secret, token)
     for (const [name, offset] of this.#secretChangedAt) copy.#secretChangedAt.set(name, offset)

@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|completed|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobPolled|childrenDropped|orderKeys|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|loans|transientFloor|origin|usersFile)/.test(
+      !/^(forget|remove|completed|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|jobSuspended|jobPolled|childrenDropped|orderKeys|jobsOutput|cursorChange|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|loans|transientFloor|origin|usersFile|appliedFile)/.test(
         kind,
       ),
   ).map((record) => control(record)),
@@ -121,6 +121,7 @@ const LOG: readonly Uint8Array[] = [
   }),
   control(sample('transientFloor')),
   control(sample('origin')),
+  control(sample('appliedFile'), { ...sample('appliedFile'), user: null }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

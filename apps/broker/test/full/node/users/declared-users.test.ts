@@ -1,12 +1,13 @@
-import { writeFile } from 'node:fs/promises'
+import { rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { ANONYMOUS, type UserChange } from '@gomq/engine'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { silentLog } from '../../../../src/broker-log.js'
 import type { Authentication } from '../../../../src/clients/authentication.js'
 import type { BrokerProcess } from '../../../../src/node/broker-process.js'
 import { DeclaredUsers } from '../../../../src/node/users/declared-users.js'
-import { secretOfGenerated } from '../../../../src/node/users/secrets.js'
+import { isPassword, secretOfGenerated, secretOfPassword } from '../../../../src/node/users/secrets.js'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
 import { openBroker } from '../../../harness/memory-broker.js'
 
@@ -55,7 +56,13 @@ test('a file that is read again while the one before is being applied is applied
     return secretOfGenerated(password)
   })
   const authentication = { secretOf } as unknown as Authentication
-  const declared: DeclaredUsers = await DeclaredUsers.start({ file, broker, authentication, log: silentLog })
+  const declared: DeclaredUsers = await DeclaredUsers.start({
+    file,
+    isAlone: true,
+    broker,
+    authentication,
+    log: silentLog,
+  })
   onTestFinished(() => declared.close())
   await writeFile(file, JSON.stringify({ users: [ANN] }))
   await declared.renew()
@@ -75,7 +82,7 @@ describe('a user who is deleted from the file', () => {
     const authentication = { secretOf: secretOfGenerated } as unknown as Authentication
     const lockedBy = async (...users: object[]) => {
       await writeFile(file, JSON.stringify({ users }))
-      await DeclaredUsers.start({ file, broker, authentication, log: silentLog }).then(
+      await DeclaredUsers.start({ file, isAlone: true, broker, authentication, log: silentLog }).then(
         (declared) => declared.close(),
         (error) => expect(error.message).toContain('"mistake" is new'),
       )
@@ -123,6 +130,140 @@ describe('a user who is deleted from the file', () => {
     expect(broker.users!.admitsAnonymous).toBe(true)
     await lockedBy(ANN)
     expect(broker.users!.admitsAnonymous).toBe(false)
+  })
+})
+
+describe('each broker of a cluster has its own copy of the file', () => {
+  const ROOT = { name: 'root', administer: ['#'], passwordFile: 'root.txt' }
+  const BOB = { name: 'bob', login: 'certificate' }
+  const OLD = { users: [ROOT, BOB], roles: [{ name: 'staff', publish: ['payroll'] }] }
+  const NEW = { users: [ROOT], roles: [{ name: 'staff' }] }
+
+  /** The times of files come from a coarse clock. */
+  const later = () => delay(15)
+
+  /** One log, and the folders of two brokers. Both have {@link OLD}, and `a` has applied it. */
+  async function scene({ isAlone = false } = {}) {
+    const broker = await openBroker()
+    const authentication = { secretOf: secretOfPassword } as unknown as Authentication
+    const log = { ...silentLog, info: vi.fn(), warn: vi.fn() }
+    const member = async () => {
+      const directory = await temporaryDirectory()
+      const file = join(directory, 'users.json')
+      const write = async (name: string, content: string | object) => {
+        await later()
+        await writeFile(join(directory, name), typeof content === 'string' ? content : JSON.stringify(content))
+      }
+      const lead = async () => {
+        const declared = await DeclaredUsers.start({ file, isAlone, broker, authentication, log })
+        declared.close()
+        return declared
+      }
+      await write('root.txt', 'old password')
+      await write('users.json', OLD)
+      return { file, write, lead }
+    }
+    const [b, a] = [await member(), await member()]
+    await a.lead()
+    const users = broker.users!
+    const access = () => ({ isLocked: users.isLocked('bob'), staff: users.role('staff')!.publish })
+    const hasPassword = (password: string) => isPassword(password, users.get('root')!.secret!)
+    return { a, b, log, access, hasPassword }
+  }
+
+  const [GIVEN, TAKEN] = [
+    { isLocked: false, staff: ['payroll'] },
+    { isLocked: true, staff: [] },
+  ]
+
+  test('an older copy brings back no user and no permission, until it is written again', async () => {
+    const { a, b, log, access } = await scene()
+    await a.write('users.json', NEW)
+    await a.lead()
+    // A new password does not make the users file new.
+    await b.write('root.txt', 'new password')
+    await (await b.lead()).renew()
+    expect(access()).toEqual(TAKEN)
+    expect(log.warn.mock.calls.map(([, text]) => text)).toEqual(
+      Array(2).fill(expect.stringContaining('--users-file is not applied')),
+    )
+
+    await b.write('users.json', OLD)
+    await b.lead()
+    expect(access()).toEqual(GIVEN)
+    expect(log.info).toHaveBeenCalledWith({ count: 1, users: ['bob'] }, expect.stringContaining('are unlocked'))
+    await a.lead()
+    expect(access()).toEqual(GIVEN)
+  })
+
+  test('an older copy does not undo a file that a mistake has stopped halfway', async () => {
+    const { a, b, access } = await scene()
+    await a.write('users.json', { ...NEW, users: [ROOT, { name: 'mistake' }] })
+    await expect(a.lead()).rejects.toThrow('"mistake" is new')
+    await b.lead()
+    expect(access()).toEqual(TAKEN)
+  })
+
+  test('an older copy with the same content is no reason to warn', async () => {
+    const { b, log } = await scene()
+    await b.lead()
+    expect(log.warn).not.toHaveBeenCalled()
+    expect(log.info).not.toHaveBeenCalledWith(expect.anything(), expect.stringContaining('locked'))
+  })
+
+  test('an older password file brings back no password, and the rest of a newer users file is applied', async () => {
+    const { a, b, log, access, hasPassword } = await scene()
+    // It is newer than the file of the first password, and older than that of the second.
+    await b.write('root.txt', 'old password')
+    await a.write('root.txt', 'new password')
+    await a.lead()
+    await b.write('users.json', NEW)
+    await b.lead()
+    expect([await hasPassword('new password'), access()]).toEqual([true, TAKEN])
+    expect(log.warn).toHaveBeenCalledExactlyOnceWith(
+      expect.objectContaining({ user: 'root' }),
+      expect.stringContaining('a password file is not applied'),
+    )
+  })
+
+  test('a newer users file may name another password file, however old that is', async () => {
+    const { a, hasPassword } = await scene()
+    await a.write('prepared.txt', 'prepared password')
+    await a.write('root.txt', 'new password')
+    await a.lead()
+    await a.write('users.json', { users: [{ ...ROOT, passwordFile: 'prepared.txt' }] })
+    await a.lead()
+    expect(await hasPassword('prepared password')).toBe(true)
+  })
+
+  test('a file that is moved back unlocks at the next start', async () => {
+    const { a, access } = await scene()
+    await rename(a.file, `${a.file}.good`)
+    await a.write('users.json', NEW)
+    await a.lead()
+    await later()
+    await rename(`${a.file}.good`, a.file)
+    await a.lead()
+    expect(access()).toEqual(GIVEN)
+  })
+
+  test('a link that is switched back unlocks at the next reload', async () => {
+    const { a, b, access } = await scene()
+    await a.write('users.json', NEW)
+    const leader = await a.lead()
+    await rm(a.file)
+    await symlink(b.file, a.file)
+    await leader.renew()
+    expect(access()).toEqual(GIVEN)
+  })
+
+  test('a single broker applies a file of any age', async () => {
+    const { a, b, access, hasPassword } = await scene({ isAlone: true })
+    await a.write('users.json', NEW)
+    await a.write('root.txt', 'new password')
+    await a.lead()
+    await b.lead()
+    expect([await hasPassword('old password'), access()]).toEqual([true, GIVEN])
   })
 })
 
