@@ -85,7 +85,7 @@ export const DISK_RESULTS_LEFT_SHARE: number = 5 / 8
  */
 export const DISK_TRANSIENT_RESERVES: { readonly tight: number; readonly short: number } = { tight: 2, short: 1.25 }
 
-/** Bytes of results and output that a leader stores beside a full follower, whose free space it does not know. */
+/** Most bytes of results and output that a leader stores for running jobs while it waits for a full follower. */
 export const FOLLOWER_OVERDRAFT_BYTES_MAX: number = 4 * 1024 * 1024
 
 /**
