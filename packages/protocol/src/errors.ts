@@ -235,7 +235,7 @@ export function errorCodeFromWire(wire: number): ErrorCode {
  * - `JOBS_FULL`: the broker has no memory for more jobs now. They fit when other jobs have ended.
  * - `OUTPUT_LIMIT`: the output of a job is too large, as it would be in each attempt.
  * - `BUSY`: the broker has too many requests or producers now, and has not run the request. Send it again later.
- * - `RESULT_WAITS`: the disk has no space for a result that an HTTP worker reports. Send the request again later.
+ * - `RESULT_WAITS`: the disk has no space for a result that a worker reports. An HTTP worker sends it again later.
  * - `NO_ANSWER`: the address has been silent, or has closed the connection without a word.
  * - `NATIVE_ADDRESS`, `HTTP_ADDRESS`: the message advises giving another address of that kind.
  */

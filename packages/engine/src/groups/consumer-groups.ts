@@ -322,7 +322,8 @@ export class ConsumerGroups {
       throw new GomqError('NO_SUCH_SUBSCRIPTION', `the connection has no subscription ${packet.subscriptionId}`)
     const again = () => this.report(connection, packet, this.#context.delivery.nowMs)
     if (this.#waits(membership.coordinator, connection, packet.requestId, again)) return
-    if (packet.type === PacketType.SETTLE && this.waitingResults.defers(membership, packet, nowMs)) return
+    const isDone = packet.type === PacketType.SETTLE && packet.outcome === 'done'
+    if (isDone && this.waitingResults.defers(membership, packet, nowMs)) return
     const { member, coordinator } = membership
     const canWait = packet.type === PacketType.SETTLE && this.#canWait(coordinator, packet)
     if (packet.type === PacketType.BEGIN) coordinator.outcomeHandler.begin(member, packet, nowMs)

@@ -1,4 +1,5 @@
 import { errorPacketOf, GomqError, type SettlePacket } from '@gomq/protocol'
+import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../context/engine-context.js'
 import type { ResultSize } from '../job-table/job-port.js'
 import { isSmallResult } from '../log/disk-reserve.js'
@@ -18,22 +19,24 @@ interface Membership {
   readonly coordinator: GroupCoordinator
 }
 
-/** A SETTLE that was dropped, and has no answer yet. */
-interface Dropped extends Pick<SettlePacket, 'requestId' | 'messages'> {
-  readonly results: readonly ResultSize[]
+/** What a SETTLE or a TRANSACT says of the jobs that one member has finished. */
+interface Report extends Pick<SettlePacket, 'requestId' | 'messages'> {
+  readonly results?: readonly ResultSize[] | null | undefined
+  /** Set for a TRANSACT: its connection, and all members whose messages wait with it. */
+  readonly transaction?: { readonly connection: Connection; readonly members: readonly Member[] } | undefined
 }
 
 /**
- * The SETTLE packets whose results do not fit on the disk. The broker keeps only their sizes, and does not answer. So
- * the worker keeps the jobs and their results, and sends them to the next leader too. When there is space, the broker
- * asks for the packet again.
+ * The SETTLE and TRANSACT packets whose results do not fit on the disk. The broker keeps only their sizes, and does not
+ * answer. So the worker keeps the jobs and their results, and sends them to the next leader too. When there is space,
+ * the broker asks for the packet again.
  */
 export class WaitingResults implements Timed {
   nextDeadlineMs: number | undefined
   readonly #context: EngineContext
   readonly #lasts: (membership: Membership) => boolean
   /** By the offset of the first result, so that a member has at most one for each of its jobs. */
-  readonly #dropped = new Map<Membership, Map<number, Dropped>>()
+  readonly #dropped = new Map<Membership, Map<number, Report>>()
 
   constructor(context: EngineContext, lasts: (membership: Membership) => boolean) {
     this.#context = context
@@ -41,13 +44,14 @@ export class WaitingResults implements Timed {
   }
 
   /** @returns whether the packet must wait. Nothing of it is handled then */
-  defers(membership: Membership, packet: SettlePacket, nowMs: number): boolean {
-    if (packet.outcome !== 'done' || !packet.results?.some(({ value }) => !isSmallResult(value))) return false
-    const results = heldBy(membership.member, packet)
+  defers(membership: Membership, report: Report, nowMs: number): boolean {
+    if (!report.results?.some(({ value }) => !isSmallResult(value))) return false
+    const results = heldBy(membership.member, report)
     if (membership.coordinator.messages.jobs.admitResults(results) !== undefined) return false
     // The values are views of a frame.
     const sizes = results.map(({ offset, value }) => ({ offset, value: value && { byteLength: value.byteLength } }))
-    const dropped = { requestId: packet.requestId, messages: packet.messages, results: sizes }
+    const { requestId, messages, transaction } = report
+    const dropped = { requestId, messages, results: sizes, transaction }
     this.#dropped.getOrInsertComputed(membership, () => new Map()).set(sizes[0]!.offset, dropped)
     this.nextDeadlineMs ??= nowMs + CHECK_MS
     return true
@@ -58,35 +62,39 @@ export class WaitingResults implements Timed {
     let askedBytes = 0
     for (const [membership, all] of this.#dropped) {
       const { member, coordinator } = membership
-      member.excusedMs = nowMs
       for (const [offset, dropped] of all) {
         if (!this.#lasts(membership)) break
+        for (const each of dropped.transaction?.members ?? [member]) each.excusedMs = nowMs
         const bytes = coordinator.messages.jobs.admitResults(heldBy(member, dropped), askedBytes)
         if (bytes === undefined) continue
         askedBytes += bytes
         all.delete(offset)
         this.#askAgain(member, dropped.requestId, nowMs)
       }
-      if (all.size === 0 || !this.#lasts(membership)) this.#dropped.delete(membership)
+      if (all.size > 0 && this.#lasts(membership)) continue
+      this.#dropped.delete(membership)
+      // A member's outcomes end with it, but the commit of a transaction still waits for an answer.
+      for (const { requestId, transaction } of all.values())
+        if (transaction) this.#answer(transaction.connection, requestId)
     }
     this.nextDeadlineMs = this.#dropped.size === 0 ? undefined : nowMs + CHECK_MS
   }
 
   /** Every client repeats on its next connection what has no answer. */
   #askAgain({ connection, repeatsResults }: Member, requestId: number, nowMs: number): void {
-    if (!repeatsResults || requestId === 0) this.#context.disconnect(connection, 'CONNECTION_LOST', SEND_AGAIN, nowMs)
-    else this.#context.send(connection.id, errorPacketOf(requestId, new GomqError('DISK_FULL', SEND_AGAIN)))
+    if (repeatsResults && requestId !== 0) this.#answer(connection, requestId)
+    else this.#context.disconnect(connection, 'CONNECTION_LOST', SEND_AGAIN, nowMs)
+  }
+
+  #answer(connection: Connection, requestId: number): void {
+    const error = new GomqError('DISK_FULL', SEND_AGAIN, { subcode: 'RESULT_WAITS' })
+    if (this.#context.connections.get(connection.id) === connection)
+      this.#context.send(connection.id, errorPacketOf(requestId, error))
   }
 }
 
 /** The results of the jobs that the member still has. No others would be stored. */
-function heldBy(
-  member: Member,
-  {
-    messages,
-    results,
-  }: { readonly messages: readonly number[]; readonly results?: readonly ResultSize[] | null | undefined },
-): ResultSize[] {
+function heldBy(member: Member, { messages, results }: Report): ResultSize[] {
   const held: number[] = []
   for (let i = 0; i < messages.length; i += 3)
     for (const bound of member.heldWithin(messages[i]!, messages[i + 1]!, messages[i + 2]!)) held.push(bound)

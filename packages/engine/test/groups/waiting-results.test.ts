@@ -1,6 +1,7 @@
-import { GomqError, type Packet, PacketType } from '@gomq/protocol'
-import { expect, test } from 'vitest'
+import { GomqError, type Packet, PacketType, type TransactPacket } from '@gomq/protocol'
+import { describe, expect, test } from 'vitest'
 import type { Taken } from '../../src/groups/http-workers/long-polls.js'
+import { batchOf } from '../support/client-batch.js'
 import type { Handed } from '../support/group-bench.js'
 import { numberOf } from '../support/job-bench.js'
 import { OPERATOR, QUEUE, QueueBench, queueJob } from '../support/queue-bench.js'
@@ -125,19 +126,61 @@ test('a disk that other files have filled takes the first results', () => {
   expect([1, 2].map((number) => bench.status(number))).toEqual([DONE, 'inWork'])
 })
 
-test('a transaction whose result does not fit is refused, and its worker keeps the job', () => {
-  const { bench, handed } = scene()
-  const { dispatchId, offset } = handed[0]
-  const commit = () => {
+describe('a transaction whose result does not fit', () => {
+  const ackOf = ({ dispatchId, offset }: Handed, subscriptionId = 1) => ({
+    subscriptionId,
+    messages: [dispatchId, offset, offset + 1],
+  })
+
+  /** Acknowledges a job with a large result. @returns a function that gives the answer so far */
+  function commit(bench: QueueBench, job: Handed, rest: Partial<TransactPacket> = {}) {
     const requestId = bench.requestId()
-    const acks = [{ subscriptionId: 1, messages: [dispatchId, offset, offset + 1] }]
-    const results = [{ offset, value: new TextEncoder().encode(LARGE), code: null, error: null }]
-    bench.request(1, { type: PacketType.TRANSACT, requestId, acks, batches: [], results })
-    return [codeOf(bench.answerTo(requestId, 1)), bench.status(1)]
+    const results = [{ offset: job.offset, value: new TextEncoder().encode(LARGE), code: null, error: null }]
+    bench.request(1, { type: PacketType.TRANSACT, requestId, acks: [ackOf(job)], batches: [], results, ...rest })
+    return () => bench.sent.get(1)?.find((packet) => 'requestId' in packet && packet.requestId === requestId)
   }
-  expect(commit()).toEqual(['DISK_FULL', 'inWork'])
-  bench.resultSpaceBytes = 10_000
-  expect(commit()).toEqual([PacketType.TRANSACTED, DONE])
+
+  test('waits with all its jobs, and the broker asks for it again when there is space', () => {
+    const { bench, handed } = scene()
+    const acks = [ackOf(handed[1]), ackOf(handed[0]), ackOf(handed[2])]
+    const answer = commit(bench, handed[0], { acks })
+    for (let i = 0; i < 60; i++) bench.pass(250)
+    expect([answer(), bench.status(1), bench.status(2)]).toEqual([undefined, 'inWork', 'inWork'])
+
+    bench.resultSpaceBytes = 10_000
+    bench.pass(250)
+    expect(answer()).toMatchObject({ code: 'DISK_FULL', subcode: 'RESULT_WAITS' })
+    expect(codeOf(commit(bench, handed[0], { acks })())).toBe(PacketType.TRANSACTED)
+    expect([bench.status(1), bench.status(2)]).toEqual([DONE, 'done'])
+  })
+
+  test('keeps the messages of another group too, although its client is silent', () => {
+    const { bench, handed } = scene()
+    bench.sendJoin(1, 'g', { subscriptionId: 2, member: 2, settings: { ...settings, filters: ['jobs/#'] } })
+    bench.add({ number: 5 })
+    const [other] = bench.takeHanded(1) as [Handed]
+    const acks = [ackOf(other, 2), ackOf(handed[0])]
+    commit(bench, handed[0], { acks })
+    for (let i = 0; i < 60; i++) bench.pass(250)
+    bench.resultSpaceBytes = 10_000
+    expect(codeOf(commit(bench, handed[0], { acks })())).toBe(PacketType.TRANSACTED)
+  })
+
+  test('gets an answer if its member leaves meanwhile', () => {
+    const { bench, handed } = scene()
+    const answer = commit(bench, handed[0])
+    bench.request(1, { type: PacketType.UNSUBSCRIBE, requestId: bench.requestId(), subscriptionId: 1, forget: false })
+    bench.pass(250)
+    expect(answer()).toMatchObject({ subcode: 'RESULT_WAITS' })
+    expect(codeOf(commit(bench, handed[0])())).toBe('NO_SUCH_SUBSCRIPTION')
+  })
+
+  test('is refused if it has messages, which later ones would overtake', () => {
+    const { bench, handed } = scene()
+    const answer = commit(bench, handed[0], { batches: [batchOf('orders', ['x'])] })()
+    expect([codeOf(answer), bench.status(1)]).toEqual(['DISK_FULL', 'inWork'])
+    expect(answer).not.toHaveProperty('subcode', 'RESULT_WAITS')
+  })
 })
 
 test('an HTTP worker keeps its lease beyond the time limit while it repeats the request, whose other items count', () => {

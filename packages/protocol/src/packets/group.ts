@@ -152,8 +152,9 @@ export interface JoinPacket {
    */
   readonly written?: number[] | null | undefined
   /**
-   * Whether the member sends a SETTLE again at once if the answer is `DISK_FULL`. The broker drops a SETTLE whose
-   * results do not fit on its disk, and gives that answer when they do. Missing or null: it then closes the connection.
+   * Whether the member sends a SETTLE or TRANSACT again at once if the answer has the subcode `RESULT_WAITS`. The
+   * broker drops a SETTLE, or a TRANSACT without batches, whose results do not fit on its disk, and gives that answer
+   * when they do. Missing or null: it then closes the connection.
    */
   readonly repeatsResults?: boolean | null | undefined
 }

@@ -350,7 +350,10 @@ export class Attempt implements AttemptCalls {
     if (!this.isSuspended) this.#commit = 'acknowledges'
     const transacted = this.#owner.transacted(this.held, packed)
     const { reserve } = transacted
-    return Object.assign(transacted, { reserve: () => !this.isTakenOver && !this.isSettled && reserve() })
+    return Object.assign(transacted, {
+      reserve: () => !this.isTakenOver && !this.isSettled && reserve(),
+      handleMayWait: () => this.#openWrites().saves.excuse(),
+    })
   }
 
   /** Whether the broker has stored a suspension of the job. */
@@ -422,7 +425,7 @@ export class Attempt implements AttemptCalls {
 
   // Saves and output
 
-  /** Undefined before the first save, write or read. */
+  /** Undefined before the first call that may stall. */
   get saves(): JobSaves | undefined {
     return this.#writes?.saves
   }

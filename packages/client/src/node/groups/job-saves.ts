@@ -60,6 +60,13 @@ export class JobSaves {
     return this.#inOrder(this.#write(send))
   }
 
+  /** Counts the time of another call of the handler, if it stalls. @returns a function that ends the call */
+  excuse(): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    void this.#inOrder(promise)
+    return () => resolve()
+  }
+
   /** Lets a call end after the earlier ones, and counts its time if it stalls. */
   async #inOrder<T>(call: Promise<T>): Promise<T> {
     const startMs = performance.now()

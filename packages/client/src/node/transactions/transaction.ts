@@ -243,6 +243,7 @@ export class Transaction {
   /**
    * Sends everything and resolves when it is stored. If `commit` fails, the acknowledged messages stay with this
    * consumer, or are delivered again. If a handler does not await it, its worker does, and a failure fails the attempt.
+   * If it has no messages, and a result does not fit on the broker's disk, it waits for space.
    *
    * @throws GomqError MESSAGE_REASSIGNED  another consumer has one of the messages now; nothing was stored
    * @throws GomqError JOB_CANCELLED       one of the messages was cancelled; nothing was stored

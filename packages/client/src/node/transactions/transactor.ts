@@ -177,7 +177,13 @@ export class Transactor {
   /** Commits a transaction of the program, after the jobs that it added before. */
   async #commit(content: TransactionContent, done: readonly TransactedMessage[]): Promise<Transacted> {
     for (const batch of content.batches) this.adder.sendBefore(topicOf(batch))
-    return this.#transact(content, done, followUps.running)
+    const answer = this.#transact(content, done, followUps.running)
+    if (content.batches.length > 0) return answer
+    for (const message of done) {
+      const end = message.result && message.handleMayWait?.()
+      if (end !== undefined) answer.then(end, end)
+    }
+    return answer
   }
 
   #transact(

@@ -26,6 +26,8 @@ export interface TransactedMessage {
    * @returns false if the program no longer holds the message, or if the broker will deliver it again
    */
   reserve(): boolean
+  /** Called for a transaction that may wait for disk space. @returns a function to call when it has ended */
+  handleMayWait?(): () => void
   /** Called when the transaction is stored. */
   finish(): void
   /** Called when the transaction was refused. The program can settle the message as before. */

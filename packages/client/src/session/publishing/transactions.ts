@@ -210,7 +210,8 @@ export class Transactions {
   handleRefused(requestId: number, error: GomqError): boolean {
     const transaction = this.#find(requestId)
     if (transaction === undefined) return false
-    if (!this.#waitsForCapacity(transaction, error)) {
+    if (error.subcode === 'RESULT_WAITS') restart(transaction)
+    else if (!this.#waitsForCapacity(transaction, error)) {
       this.#reject(transaction, error)
       return true
     }
@@ -368,6 +369,16 @@ export class Transactions {
 /** Messages that a failed transaction acknowledges come again, so the program has nothing to repeat. */
 function isSafeToRepeat({ form, done }: Pending): boolean {
   return done.length === 0 && isDeduplicated(form)
+}
+
+/**
+ * The broker has not stored the transaction, and now has space for its results. It is sent as a new call, because after
+ * a long wait the broker could not tell the old one from a call whose answer it has forgotten.
+ */
+function restart(transaction: Pending): void {
+  transaction.call?.close()
+  transaction.call = undefined
+  transaction.isDoubted = false
 }
 
 /** Returns the messages to the program, so that the client claims them on the next connection. */

@@ -1,5 +1,7 @@
 import { GomqError, type Offset, type Packet, PacketType } from '@gomq/protocol'
-import { expect, test } from 'vitest'
+import { systemRandom } from '@gomq/protocol/node'
+import { expect, test, vi } from 'vitest'
+import { OpenCalls } from '../../../src/session/open-calls.js'
 import { Transactions } from '../../../src/session/publishing/transactions.js'
 import { SubscriptionState } from '../../../src/session/subscribing/subscription-state.js'
 import { Outcome } from '../../harness/messages.js'
@@ -63,6 +65,32 @@ test('if a transaction is refused, the application still has its message', () =>
   transact(1)
   transactions.handleTransacted(transacted)
   expect(outcomes).toEqual(['LIMIT_EXCEEDED', 'stored'])
+})
+
+test('a transaction whose result has waited for space is sent again as a new call, and is no longer in doubt', () => {
+  const sent: Packet[] = []
+  const calls = new OpenCalls(systemRandom)
+  const transactions = new Transactions({
+    ...{ isEstablished: true, frameBytesMax: 1_000_000, requestTimeoutMs: 10_000 },
+    isReceiver: () => true,
+    isJoining: () => false,
+    nowMs: () => 0,
+    openCall: () => calls.open(),
+    nextRequestId: () => 7,
+    send: (packet) => void sent.push(packet),
+    holdInOrder: (_, onDue) => onDue(() => {}),
+  })
+  const waiter = { resolve: vi.fn(), reject: vi.fn() }
+  transactions.transact([], [], waiter, 0)
+  transactions.handleClosed(0)
+  transactions.flush()
+  transactions.handleRefused(7, new GomqError('DISK_FULL', 'again', { subcode: 'RESULT_WAITS' }))
+  expect(sent.slice(1)).toMatchObject([
+    { call: { number: 0 }, isRepeated: true },
+    { call: { number: 1, floor: 1, heldMs: 0 }, isRepeated: null },
+  ])
+  transactions.handleTransacted(transacted)
+  expect(waiter.resolve).toHaveBeenCalledOnce()
 })
 
 test('a refusal of the caller fails a new transaction, and not one that may be stored', () => {

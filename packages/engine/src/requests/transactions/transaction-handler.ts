@@ -1,4 +1,12 @@
-import { GomqError, NO_OFFSET, type Offset, PacketType, type Suspension, type TransactPacket } from '@gomq/protocol'
+import {
+  GomqError,
+  NO_OFFSET,
+  type Offset,
+  PacketType,
+  type Suspension,
+  type TransactionAck,
+  type TransactPacket,
+} from '@gomq/protocol'
 import { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import type { Connection } from '../../connections/connection.js'
@@ -35,7 +43,7 @@ export class TransactionHandler {
       throw new GomqError('INVALID_ARGUMENT', 'the transaction is empty')
     // Repeats all checks, because the client may have lost a permission or a subscription meanwhile.
     const again = () => this.transact(connection, packet, this.#context.delivery.nowMs)
-    if (this.#defers(connection, packet, again)) return
+    if (this.#defers(connection, packet, again) || this.#waitsForSpace(connection, packet, nowMs)) return
     this.#context.calls.once(
       connection,
       packet,
@@ -72,6 +80,21 @@ export class TransactionHandler {
       durability,
       unapplied: (jobs && unappliedIn(settings, jobs)) ?? null,
     }
+  }
+
+  /**
+   * Whether the transaction is dropped until its results fit on the disk: see `WaitingResults`. One with messages does
+   * not wait. A full disk refuses messages, and later ones of the client are on their way and would overtake them.
+   */
+  #waitsForSpace(connection: Connection, packet: TransactPacket, nowMs: number): boolean {
+    const { requestId, acks, batches, results } = packet
+    if (!results || batches.length > 0) return false
+    const membershipOf = ({ subscriptionId }: TransactionAck) => this.#groups.membershipOf(connection, subscriptionId)
+    const transaction = { connection, members: settledBy(packet).flatMap((ack) => membershipOf(ack)?.member ?? []) }
+    return [...Map.groupBy(acks, membershipOf)].some(([membership, own]) => {
+      const report = { requestId, messages: own.flatMap(({ messages }) => messages), results, transaction }
+      return membership !== undefined && this.#groups.waitingResults.defers(membership, report, nowMs)
+    })
   }
 
   /**

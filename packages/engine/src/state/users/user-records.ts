@@ -14,7 +14,7 @@ export type UserRecord =
   | { readonly kind: 'token'; readonly token: Token }
   /** These users are in the users file, or were deleted from it and are locked. Older versions skip it. */
   | { readonly kind: 'usersFile'; readonly names: readonly string[]; readonly isInFile: boolean }
-  /** A cluster has taken its users from this users file, or a user's password from this file. Older versions skip it. */
+  /** A cluster has applied this users file, or this file with a user's password. Older versions skip it. */
   | { readonly kind: 'appliedFile'; readonly user: string | null; readonly file: FileVersion }
 
 /** The on-disk format of each {@link UserRecord}. */
