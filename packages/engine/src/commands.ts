@@ -36,6 +36,7 @@ export interface Commands {
   /** Retention policies and the removal of topics. */
   readonly policies: Pick<
     Retention,
+    | 'latest'
     | 'put'
     | 'remove'
     | 'draft'
@@ -50,7 +51,7 @@ export interface Commands {
   >
   /** Erasing single messages, and scrubbing the files of all brokers. */
   readonly erasing: Pick<ErasureCommands, 'erase' | 'scrub'>
-  readonly users: Pick<UserCommands, 'change' | 'plan'>
+  readonly users: Pick<UserCommands, 'change' | 'plan' | 'latestRole'>
   readonly groups: GroupCommands
   /** Lists of a group. Each method checks the permissions of its caller. */
   readonly groupQueries: Pick<GroupQueries, 'listMessages' | 'listTenants'>

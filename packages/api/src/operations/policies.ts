@@ -54,9 +54,12 @@ export interface PolicyPreview extends LostWork, WithEffect {
   readonly deadBytes: number
   /** Bytes of its topics that would stay. */
   readonly liveBytes: number
+  /** The policy as it would be. */
+  readonly policy: PolicyInfo
 }
 
-type PolicyInput = PolicySettings & DryRunInput & { readonly filter: string }
+type PolicyInput = PolicySettings &
+  DryRunInput & { readonly filter: string; readonly ifExists?: 'replace' | 'merge' | undefined }
 
 export const setPolicy: Operation<
   PolicyInput,
@@ -66,7 +69,8 @@ export const setPolicy: Operation<
   method: 'PUT',
   path: '/v1/policies',
   permission: 'manage',
-  summary: 'Stores a retention policy, and replaces one with the same filter. Answers when the change is committed.',
+  summary:
+    'Stores a retention policy, and by default replaces one with the same filter. Answers when the change is committed.',
   input: {
     filter: required(withoutForeignWildcards(topicFilter('The topics that the policy governs.'))),
     maxAgeMs: amount(
@@ -110,6 +114,11 @@ export const setPolicy: Operation<
       "a duration such as '24h', or milliseconds",
       `Time that the empty last message of a key is kept at least; ${TOMBSTONE_MS_DEFAULT} by default.`,
     ),
+    ifExists: oneOf(
+      ['replace', 'merge'],
+      'What happens to a policy with this filter. `merge` keeps what the request leaves out. But `isAckedRemoved` alone drops `keepAckedMs`, and `isCompacted` alone drops `isCompactedByTopic`.',
+      'replace',
+    ),
     dryRun: flag('Only reports what the policy would remove.'),
   },
   example: '{"filter": ..., "maxAgeMs": "7d"}',
@@ -122,6 +131,7 @@ export const setPolicy: Operation<
         before: count('Messages below this offset would be removed.'),
         deadBytes: count('Bytes of stored batches that would be removed.'),
         liveBytes: count('Bytes of stored batches of its topics that would stay.'),
+        policy: POLICY,
         ...LOST_WORK,
         effect: EFFECT,
       }),

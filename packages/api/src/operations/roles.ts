@@ -1,3 +1,4 @@
+import { oneOf } from '../field.js'
 import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
 import type { NoInput } from '../operation.js'
 import {
@@ -26,15 +27,22 @@ export const listRoles: Listing<NoInput, RoleInfo> = {
   answer: { description: 'A page of them.', shape: page(ROLE) },
 }
 
-export const setRole: Planned<{ readonly name: string } & SomePermissions, RoleInfo> = planned<
-  { readonly name: string } & SomePermissions,
-  RoleInfo
->({
+type RoleInput = { readonly name: string; readonly ifExists?: 'replace' | 'merge' | undefined } & SomePermissions
+
+export const setRole: Planned<RoleInput, RoleInfo> = planned<RoleInput, RoleInfo>({
   method: 'PUT',
   path: '/v1/roles',
   permission: 'users',
-  summary: 'Stores a role. It replaces one with the same name, but keeps its `deny` unless that is given.',
-  input: { name: accountName('Name of the role.'), ...PERMISSION_FIELDS },
+  summary: 'Stores a role. By default it replaces one with the same name, but keeps its `deny` unless that is given.',
+  input: {
+    name: accountName('Name of the role.'),
+    ...PERMISSION_FIELDS,
+    ifExists: oneOf(
+      ['replace', 'merge'],
+      'What happens to a role of this name. `merge` keeps the lists that the request leaves out.',
+      'replace',
+    ),
+  },
   example: '{"name": ...}',
   answer: { description: 'The role.', shape: ROLE },
   problems: [507],

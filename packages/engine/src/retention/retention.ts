@@ -231,6 +231,17 @@ export class Retention {
     this.#context.queue.appendControl([{ kind: 'retentionTick', floors: [] }], nowMs)
   }
 
+  /** The policy of a filter as it will be when all pending records have committed. */
+  latest(filter: string): RetentionPolicy | undefined {
+    const { state, queue } = this.#context
+    let policy = state.policies.get(filter)?.policy
+    for (const record of queue.records.ofKind('policy', 'removePolicy')) {
+      if (record.kind === 'policy' && record.policy.filter === filter) policy = record.policy
+      if (record.kind === 'removePolicy' && record.filter === filter) policy = undefined
+    }
+    return policy
+  }
+
   /**
    * @param onCommitted  called when the policy is in effect
    * @throws GomqError INVALID_FILTER, INVALID_ARGUMENT  from `validatePolicy`

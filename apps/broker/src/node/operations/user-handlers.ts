@@ -19,7 +19,7 @@ import { answerPage, nameOf, sortedAbove } from './listing-page.js'
 import { countAccessChange } from './plans/access-plan.js'
 import { carryOut } from './plans/effect.js'
 import { anonymousChange, type Requester } from './requester.js'
-import { storedAnswer } from './stored-change.js'
+import { storedChange } from './stored-change.js'
 
 const NO_PERMISSIONS = { publish: [], subscribe: [], administer: [] }
 
@@ -49,19 +49,26 @@ export function userHandlers(
   }
   const plan = (wanted: UserChange, isDry: boolean | undefined) =>
     countAccessChange(broker, usersOf(broker), wanted, isDry)
+  /** @param changeOf  is asked again at the change, because another request may have changed the role meanwhile */
   const changeRole = async (
     { requester, memory }: Caller,
-    wanted: UserChange,
-    role: Role,
+    name: string,
+    changeOf: (old: Role | undefined) => UserChange,
     isDry: boolean | undefined,
   ) =>
     carryOut(isDry, {
-      effect: await plan(wanted, isDry),
-      commit: (answerWith) => {
+      effect: await plan(changeOf(usersOf(broker).role(name)), isDry),
+      commit: async (answerWith) => {
         checkChanger(requester)
-        return storedAnswer(broker, memory, answerWith(role), ({ users }, nowMs, reply) =>
-          users.change(wanted, nowMs, requester.user, reply),
-        )
+        let role: Role | undefined
+        const outcomeOf = (_: undefined) => ({ answer: answerWith(role!) })
+        const { answer } = await storedChange(broker, memory, outcomeOf, ({ users }, nowMs, reply) => {
+          const old = users.latestRole(name)
+          const wanted = changeOf(old)
+          role = wanted.kind === 'putRole' ? wanted.role : old
+          users.change(wanted, nowMs, requester.user, reply)
+        })
+        return answer
       },
     })
   const list =
@@ -137,14 +144,15 @@ export function userHandlers(
       })
     },
 
-    setRole: (fields, caller) => {
-      const deny = usersOf(broker).role(fields.name)?.deny
-      const role: Role = { ...NO_PERMISSIONS, ...(deny && { deny }), ...permissionsIn(fields), name: fields.name }
-      return changeRole(caller, { kind: 'putRole', role }, role, fields.dryRun)
+    setRole: ({ name, ifExists, dryRun, ...given }, caller) => {
+      const changeOf = (old: Role | undefined): UserChange => {
+        const kept = ifExists === 'merge' ? old : old?.deny && { deny: old.deny }
+        return { kind: 'putRole', role: { ...NO_PERMISSIONS, ...kept, ...permissionsIn(given), name } }
+      }
+      return changeRole(caller, name, changeOf, dryRun)
     },
 
-    deleteRole: ({ name, dryRun }, caller) =>
-      changeRole(caller, { kind: 'removeRole', name }, usersOf(broker).role(name)!, dryRun),
+    deleteRole: ({ name, dryRun }, caller) => changeRole(caller, name, () => ({ kind: 'removeRole', name }), dryRun),
 
     addToken: async ({ name, lifetimeMs, user: named, sqs }, { requester }) => {
       const user = named ?? requester.user

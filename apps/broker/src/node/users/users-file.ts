@@ -6,7 +6,7 @@ import type { FileVersion, Role, User } from '@gomq/engine'
 import { decodeFileText, GomqError, parseJsonFile } from '@gomq/protocol'
 import { passwordIn } from './password-file.js'
 
-const ROLE_FIELDS = OPERATIONS.setRole.input
+const { ifExists: _, ...ROLE_FIELDS } = OPERATIONS.setRole.input
 
 const USER_ENTRY = {
   ...ROLE_FIELDS,

@@ -3,7 +3,6 @@ import { GomqError } from '@gomq/client'
 import { Argument, type Command } from 'commander'
 import { ask } from '../../connecting/admin.js'
 import { usageError } from '../../output/exit.js'
-import { printable } from '../../output/format.js'
 import { type Columns, cellOf, pageText } from '../../output/lists.js'
 import { print } from '../../output/output.js'
 import { yesOrNo } from '../../output/table.js'
@@ -149,21 +148,17 @@ A dry run says how many messages would go at once, and which readers would lose 
 It prints how many bytes the policy would remove, how many would stay, and the offset.
 `,
     action: async (run, filter: string, options: PolicyOptions) => {
-      const old = options.replace ? undefined : await storedPolicy(run.globals, filter)
-      const settings = settingsOf(options, old)
-      // For a new filter, this command means "keep for ever".
-      if (options.tombstone === undefined && !hasLimits(settingsOf(options)) && hasLimits(settings))
-        throw usageError(
-          `${policyWords(filter, settings)}; name a limit to change, or give --replace to keep them for ever`,
-        )
-      if (options.dryRun) run.reporter.report(printable(`the policy would be: ${policyWords(filter, settings)}`))
+      const settings = settingsOf(options)
+      if (!options.replace && Object.values(settings).every((value) => value === undefined))
+        await checkNoLimits(run.globals, filter)
       const answer = await makeChange(
         run,
         'setPolicy',
-        { filter, ...settings },
+        { filter, ...settings, ifExists: options.replace ? undefined : 'merge' },
         {
           confirmation: `Set the policy of ${filter}?`,
           done: (answer) => policyWords(filter, answer as PolicyInfo),
+          remark: (answer) => 'dryRun' in answer && `the policy would be: ${policyWords(filter, answer.policy)}`,
         },
       )
       if ('dryRun' in answer && !run.globals.json) await print(`${pageText(PREVIEW_COLUMNS, [answer], false)}\n`)
@@ -185,33 +180,27 @@ It prints how many bytes the policy would remove, how many would stay, and the o
     .option('--replace', 'remove the limits that you leave out')
 }
 
-/** @returns undefined if the filter has no policy */
-async function storedPolicy(globals: GlobalOptions, filter: string): Promise<PolicyInfo | undefined> {
-  try {
-    return (await ask(globals, 'listPolicies', { filter })).items[0]
-  } catch (error) {
-    if (error instanceof GomqError && error.code === 'NO_SUCH_POLICY') return undefined
-    throw error
-  }
+/** For a new filter, `policy set` without a limit means "keep for ever". It must not seem to do so for others. */
+async function checkNoLimits(globals: GlobalOptions, filter: string): Promise<void> {
+  const found = await ask(globals, 'listPolicies', { filter }).catch((error) => {
+    if (!(error instanceof GomqError && error.code === 'NO_SUCH_POLICY')) throw error
+  })
+  const old = found?.items[0]
+  if (old && (old.maxAgeMs || old.maxBytes || old.maxCount || old.isAckedRemoved || old.isCompacted))
+    throw usageError(`${policyWords(filter, old)}; name a limit to change, or give --replace to keep them for ever`)
 }
 
-/** The limits of the options, and for the others those of `old`. */
-function settingsOf(options: PolicyOptions, old?: PolicyInfo): PolicySettings {
+function settingsOf(options: PolicyOptions): PolicySettings {
   return {
-    maxAgeMs: options.maxAge ?? old?.maxAgeMs ?? undefined,
-    maxBytes: options.maxBytes ?? old?.maxBytes ?? undefined,
-    maxCount: options.maxCount ?? old?.maxCount ?? undefined,
-    isAckedRemoved: options.acked ?? (old?.isAckedRemoved || undefined),
-    // --acked and --keep-acked are two values of one setting, and so are the two kinds of compaction.
-    keepAckedMs: options.keepAcked ?? (options.acked ? undefined : old?.keepAckedMs),
-    isCompacted: options.compact ?? (old?.isCompacted || undefined),
-    isCompactedByTopic: options.compactByTopic ?? (options.compact ? undefined : old?.isCompactedByTopic),
-    tombstoneMs: options.tombstone ?? old?.tombstoneMs,
+    maxAgeMs: options.maxAge,
+    maxBytes: options.maxBytes,
+    maxCount: options.maxCount,
+    isAckedRemoved: options.acked,
+    keepAckedMs: options.keepAcked,
+    isCompacted: options.compact,
+    isCompactedByTopic: options.compactByTopic,
+    tombstoneMs: options.tombstone,
   }
-}
-
-function hasLimits({ tombstoneMs: _, ...limits }: PolicySettings): boolean {
-  return Object.values(limits).some((limit) => limit !== undefined)
 }
 
 function filterArgument(): Argument {
@@ -219,7 +208,7 @@ function filterArgument(): Argument {
 }
 
 /** A sentence that says what a policy does, so that a wrong unit is noticed. */
-function policyWords(filter: string, policy: PolicySettings): string {
+function policyWords(filter: string, policy: PolicyInfo): string {
   const { maxAgeMs, maxBytes, maxCount, isAckedRemoved, keepAckedMs, isCompacted, isCompactedByTopic } = policy
   const aged = typeof keepAckedMs === 'number' ? `both older than ${durationWords(keepAckedMs)} and ` : ''
   const removed = [

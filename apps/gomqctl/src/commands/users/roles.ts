@@ -1,8 +1,5 @@
-import type { RoleInfo } from '@gomq/api'
 import type { Command } from 'commander'
-import { pagesOf } from '../../connecting/admin.js'
 import { addAdminCommand, addCommand, addListCommand } from '../../program/command.js'
-import type { GlobalOptions } from '../../program/options.js'
 import { makeChange } from '../../program/planned-change.js'
 import {
   liftsDenial,
@@ -38,17 +35,10 @@ Examples:
     description: 'create a role, or change what it may do; only the given lists are replaced',
     previews: 'and asks',
     action: async (run, name: string, options: PermissionOptions & { replace?: boolean }) => {
-      const old = options.replace ? undefined : await storedRole(run.globals, name)
-      const {
-        publish = old?.publish,
-        subscribe = old?.subscribe,
-        administer = old?.administer,
-        deny,
-      } = permissionsOf(options)
       await makeChange(
         run,
         'setRole',
-        { name, publish, subscribe, administer, deny },
+        { name, ...permissionsOf(options), ifExists: options.replace ? undefined : 'merge' },
         { confirmation: `Set the role ${name}?`, isGrave: liftsDenial, done: () => `the role ${name} is set` },
       )
     },
@@ -73,13 +63,4 @@ Examples:
         { confirmation: `Remove the role ${name}?`, isGrave: liftsDenial, done: () => `the role ${name} is removed` },
       ),
   }).argument('<role>')
-}
-
-/** @returns undefined if no role has this name */
-async function storedRole(globals: GlobalOptions, name: string): Promise<RoleInfo | undefined> {
-  for await (const roles of pagesOf(globals, 'listRoles', {})) {
-    const found = roles.find((role) => role.name === name)
-    if (found !== undefined) return found
-  }
-  return undefined
 }

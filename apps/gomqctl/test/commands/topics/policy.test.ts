@@ -39,19 +39,16 @@ test('only limits that were given are sent', async () => {
   expect((await against(line, [POLICY])).requests).toEqual([['PUT /v1/policies', { filter: 'a', ...limits }]])
 })
 
-test('set keeps the limits that it leaves out', async () => {
-  const sent = async (options: string, old: object) =>
-    (await against(`policy set a/# ${options}`, [{ items: [{ ...POLICY, ...old }] }, POLICY])).requests[1]?.[1]
-  const { maxCount: _, before: __, isAckedRemoved: ___, ...kept } = POLICY
-  const acked = { isAckedRemoved: true, keepAckedMs: 5, isCompactedByTopic: true }
-  expect(await sent('--max-count 3', acked)).toEqual({ ...kept, ...acked, maxCount: 3 })
-  expect(await sent('--acked --compact', acked)).toEqual({ ...kept, isAckedRemoved: true })
+test('set asks the broker to keep the limits that it leaves out', async () => {
+  expect((await against('policy set a --max-count 3', [POLICY])).requests).toEqual([
+    ['PUT /v1/policies', { filter: 'a', maxCount: 3, ifExists: 'merge' }],
+  ])
 })
 
 test('set without limits keeps the messages of a new filter for ever, and does not drop the limits of a policy', async () => {
   expect((await against('policy set a', [{ code: 'NO_SUCH_POLICY', detail: 'none' }, POLICY])).requests[1]).toEqual([
     'PUT /v1/policies',
-    { filter: 'a' },
+    { filter: 'a', ifExists: 'merge' },
   ])
   expect(await against('policy set a/#', [{ items: [POLICY] }])).toMatchObject({
     exitCode: 64,
@@ -99,6 +96,7 @@ test('a dry run shows what would be removed: sizes on a terminal, bytes in a pip
     before: 12,
     deadBytes: 2048,
     liveBytes: 100,
+    policy: { ...POLICY, maxAgeMs: 86_400_000, maxBytes: null, isCompacted: false },
     effect: [{ fate: 'removed', noun: 'message', count: 3 }],
   }
   const line = 'policy set a --max-age 1d --dry-run --replace'
@@ -106,7 +104,7 @@ test('a dry run shows what would be removed: sizes on a terminal, bytes in a pip
     requests: [['PUT /v1/policies?dryRun=true', { filter: 'a', maxAgeMs: 86_400_000 }]],
     stdout: 'REMOVED  KEPT  BEFORE\n2KiB     100B  12\n',
     stderr:
-      'the policy would be: messages of a are removed once they are older than 1 day\nnothing is changed; 3 messages would be removed\n',
+      'nothing is changed; 3 messages would be removed\nthe policy would be: messages of a are removed once they are older than 1 day\n',
   })
   expect((await against(line, [answer])).stdout).toBe('2048\t100\t12\n')
   expect((await against(`${line} --json`, [answer], true)).stdout).toBe(`${JSON.stringify(answer)}\n`)

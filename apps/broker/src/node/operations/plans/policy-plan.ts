@@ -16,7 +16,9 @@ export interface PolicyChange {
 }
 
 /** What a change of a policy removes at once. The numbers are missing if the log was not surveyed. */
-export type PolicyCount = Partial<Omit<PolicyPreview, 'dryRun'>> & { readonly effect: readonly Consequence[] }
+export type PolicyCount = Partial<Omit<PolicyPreview, 'dryRun' | 'policy'>> & {
+  readonly effect: readonly Consequence[]
+}
 
 /**
  * Applies the change to a copy of the policies, lets the cleaner survey the log for that, and counts what lies below

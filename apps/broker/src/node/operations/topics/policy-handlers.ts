@@ -34,15 +34,22 @@ export function policyHandlers(
       }),
 
     setPolicy: async (input, { requester, memory }) => {
-      const policy = completePolicy(input)
-      const { filter } = policy
+      const { filter } = input
+      const stored = broker.listing.policy(filter)?.policy
+      const policy = completePolicy(input, stored)
       requester.manages(filter)
-      const isSame = !input.dryRun && isDeepStrictEqual(policy, broker.listing.policy(filter)?.policy)
+      const isSame = !input.dryRun && isDeepStrictEqual(policy, stored)
       const { effect, ...numbers } = isSame
         ? { effect: earlierEffectOf(memory) ?? [] }
         : await plan(requester, { filter, policy, isDry: input.dryRun })
-      if (input.dryRun) return withEffect(numbers, effect, true)
-      await changeOnce(broker, memory, ({ policies }, nowMs, reply) => policies.put(policy, nowMs, reply), effect)
+      if (input.dryRun) return withEffect({ ...numbers, policy: { ...policy, before: numbers.before } }, effect, true)
+      await changeOnce(
+        broker,
+        memory,
+        // Another request may have changed the policy during the count.
+        ({ policies }, nowMs, reply) => policies.put(completePolicy(input, policies.latest(filter)), nowMs, reply),
+        effect,
+      )
       return withEffect(policyOf(broker, filter, requester), effect)
     },
 
@@ -63,7 +70,14 @@ export function policyHandlers(
 const filterOf = ({ filter }: PolicyInfo): string => filter
 
 /** @throws GomqError INVALID_ARGUMENT, INVALID_FILTER */
-function completePolicy(fields: CheckedInputOf<'setPolicy'>): RetentionPolicy {
+function completePolicy(input: CheckedInputOf<'setPolicy'>, old: RetentionPolicy | undefined): RetentionPolicy {
+  const fields = {
+    ...(input.ifExists === 'merge' && old),
+    // Each of these is a variant of another setting, so a new value of that setting replaces it.
+    ...(input.isAckedRemoved !== undefined && { keepAckedMs: undefined }),
+    ...(input.isCompacted !== undefined && { isCompactedByTopic: undefined }),
+    ...input,
+  }
   const keepAckedMs = fields.keepAckedMs ?? undefined
   const policy: RetentionPolicy = {
     filter: fields.filter,

@@ -29,6 +29,15 @@ async function add(broker: Broker, user: object): Promise<Record<string, string>
 
 const names = ({ json }: Answer) => (json['items'] as { name: string }[]).map(({ name }) => name)
 
+test('a merge of a role keeps the lists that it leaves out, also those that another request is just storing', async () => {
+  const broker = await startBroker()
+  const put = (fields: object) => call(broker, 'PUT', '/v1/roles', { name: 'staff', ...fields })
+  const parts = [{ publish: ['a'] }, { subscribe: ['b'] }, { administer: ['c'] }, { deny: ['d'] }]
+  await Promise.all(parts.map((part) => put({ ...part, ifExists: 'merge' })))
+  expect((await put({ ifExists: 'merge' })).json).toMatchObject(Object.assign({}, ...parts))
+  expect((await put({})).json).toMatchObject({ publish: [], subscribe: [], administer: [], deny: ['d'] })
+})
+
 describe('after the first user was added', () => {
   test('every request needs a user, and the error says how to log in', async () => {
     const broker = await brokerWithUsers()

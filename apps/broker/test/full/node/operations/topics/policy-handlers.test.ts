@@ -36,6 +36,19 @@ describe('/v1/policies', () => {
     expect(await policies(again)).toEqual({ items: [listed] })
   })
 
+  test('a merge keeps what it leaves out, also what another request is just storing', async () => {
+    const broker = await startBroker()
+    const merge = (fields: object, query = '') => put(broker, { filter: 'a', ifExists: 'merge', ...fields }, query)
+    const parts = [{ maxAgeMs: 1000 }, { maxCount: 3 }, { keepAckedMs: 5 }, { isCompactedByTopic: true }]
+    await Promise.all(parts.map((part) => merge(part)))
+    expect(await policies(broker)).toMatchObject({ items: [Object.assign({}, ...parts)] })
+    expect((await merge({ maxBytes: 9 }, '?dryRun=true')).json['policy']).toMatchObject({ maxBytes: 9, maxCount: 3 })
+
+    const { json } = await merge({ isAckedRemoved: true, isCompacted: true, maxCount: null })
+    expect(json).toMatchObject({ maxAgeMs: 1000, maxBytes: null, maxCount: null, isAckedRemoved: true })
+    expect([json['keepAckedMs'], json['isCompactedByTopic']]).toEqual([undefined, undefined])
+  })
+
   test('PUT accepts plain milliseconds and bytes, and null for no limit', async () => {
     const broker = await startBroker()
     const policy = { filter: 'a', maxAgeMs: 1000, maxBytes: 5, maxCount: null, tombstoneMs: 0 }
