@@ -123,6 +123,7 @@ export { permissionsIn, type SomePermissions, type TopicPermissions } from './pa
 export { type AmountWords, keptText, type PolicyInfo } from './parts/policy-info.js'
 export { DEDUPE_FIELDS, TOPIC_FIELDS } from './parts/publish-fields.js'
 export { REPLICAS_MAX } from './parts/replicas.js'
+export type { StepInfo } from './parts/step-info.js'
 export { MESSAGE, type MessageJson } from './parts/stored-message.js'
 export {
   parseRate,

@@ -8,6 +8,7 @@ import * as groupMessages from './operations/group-messages.js'
 import * as groups from './operations/groups.js'
 import * as history from './operations/history.js'
 import * as jobOutput from './operations/job-output.js'
+import * as jobSteps from './operations/job-steps.js'
 import * as jobWaits from './operations/job-waits.js'
 import * as jobs from './operations/jobs.js'
 import * as messages from './operations/messages.js'
@@ -34,6 +35,7 @@ export type Operations = typeof messages &
   typeof delayed &
   typeof jobs &
   typeof jobOutput &
+  typeof jobSteps &
   typeof jobWaits &
   typeof queues &
   typeof groups &
@@ -60,6 +62,7 @@ export const OPERATIONS: Operations = {
   ...delayed,
   ...jobs,
   ...jobOutput,
+  ...jobSteps,
   ...jobWaits,
   ...queues,
   ...groups,

@@ -13,6 +13,9 @@ export const FEATURE_LEVEL_DROPPED_CHILDREN = 13
 /** From this feature level on, a job may have the option `maxInterruptions`. */
 export const FEATURE_LEVEL_JOB_INTERRUPTIONS = 13
 
+/** From this feature level on, a job may have named steps. */
+export const FEATURE_LEVEL_STEPS = 13
+
 /** A broker that reads less is older than the previous release, so it cannot be in a cluster with this version. */
 export const FEATURE_LEVEL_OF_PEERS_MIN = 12
 

@@ -114,6 +114,7 @@ export {
   FEATURE_LEVEL_MAX,
   FEATURE_LEVEL_MIN,
   FEATURE_LEVEL_OF_PEERS_MIN,
+  FEATURE_LEVEL_STEPS,
   FEATURE_LEVEL_WRITTEN_MIN,
   type ReadableLevel,
   releaseOfLevel,
@@ -191,6 +192,19 @@ export {
 } from './jobs/queue-words.js'
 export { stallBackoffMs } from './jobs/stall-backoff.js'
 export { stateNamed, stateWord } from './jobs/state-words.js'
+export {
+  checkStepName,
+  decodeStep,
+  encodeStep,
+  type FailedChild,
+  JOB_STEP_RESULTS_BYTES_MAX,
+  JOB_STEPS_MAX,
+  STEP_OVERHEAD_BYTES,
+  type Step,
+  stepsIn,
+  tooManySteps,
+  withinStepBytes,
+} from './jobs/steps.js'
 export {
   ACK_RANGES_MAX,
   ATOMIC_UNIT_BYTES_MAX,
@@ -406,7 +420,13 @@ export type {
   UnsubackPacket,
   UnsubscribePacket,
 } from './packets/subscribe.js'
-export { SUSPENSIONS_MAX, type Suspension, type SuspensionTerms } from './packets/suspension.js'
+export {
+  bytesOfWaitingSteps,
+  SUSPENSIONS_MAX,
+  type Suspension,
+  type SuspensionTerms,
+  type WaitingStep,
+} from './packets/suspension.js'
 export type { TenantreqPacket, TenantrespPacket } from './packets/tenant.js'
 export { type Random, randomIdentity, randomInteger } from './random.js'
 export { refuse } from './refuse.js'

@@ -24,6 +24,7 @@ export const CLIENT_PAGES: Readonly<Record<string, Readonly<Record<string, Secti
       ],
       Jobs: [
         'QueueJob',
+        ...['Prepare.*', 'CallOptions', 'WaitOptions'],
         'Suspend.*',
         'ChildJob',
         'Job',

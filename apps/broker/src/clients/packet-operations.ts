@@ -35,6 +35,7 @@ const OF_JOBS = {
   status: 'getJob',
   result: 'getJob',
   output: 'getJobChunks',
+  steps: 'getJobSteps',
   cancel: 'cancelJob',
   children: 'getJobChildren',
 } as const

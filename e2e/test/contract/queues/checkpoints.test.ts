@@ -1,15 +1,13 @@
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { QueueJob } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { deployFiveTimes } from '../../support/clients/deployments.js'
+import { handlerOf } from '../../support/clients/handler-file.js'
 import { gate, reaches } from '../../support/clients/job-world.js'
 import { queueWorld } from '../../support/clients/queue-world.js'
-import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const retry = { delaysMs: [0] }
 const codeOf = (call: Promise<unknown>) =>
@@ -17,12 +15,6 @@ const codeOf = (call: Promise<unknown>) =>
     () => 'stored',
     ({ code }) => code,
   )
-
-async function handlerOf(how: string, body: string) {
-  const path = join(temporaryDirectory(), 'handler.mjs')
-  writeFileSync(path, `export default async (job) => { ${body} }`)
-  return how === 'thread' ? path : (await import(path)).default
-}
 
 test.for(['function', 'thread'])('a %s resumes from a checkpoint that no schema touches', async (how) => {
   const queue = (await queueWorld()).mq.queue('q', { retry, schema: z.number().transform((euros) => 100 * euros) })

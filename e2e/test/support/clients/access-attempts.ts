@@ -101,6 +101,7 @@ function aimsAt({ offset, delayedOffset, heldId, receipt }: Targets): Record<Ope
     getJob: { id: heldId },
     getJobChildren: { id: heldId },
     getJobChunks: { id: heldId },
+    getJobSteps: { id: heldId },
     writeJobOutput: { id: heldId, receipt, sequence: 0, chunks: [1] },
     extendLeases: { receipts: [receipt] },
     suspendJob: { receipt, children: [{ ...queue, body: 'x' }] },

@@ -21,7 +21,7 @@ import {
 } from '../state/groups/failed-attempts.js'
 import type { JobRun } from '../state/jobs/job.js'
 import { type Job, resultOffsetOf } from '../state/jobs/job.js'
-import { partOfStep } from '../state/jobs/job-outputs.js'
+import { partOfChange } from '../state/jobs/job-outputs.js'
 import type { KeptLocation } from '../state/jobs/job-records.js'
 import type { JobEvent } from '../state/jobs/job-transition.js'
 import type { TakenChanges } from './job-port.js'
@@ -107,7 +107,7 @@ export function resultsIn(
     if (record.kind === 'jobCheckpoint')
       return record.at !== null && isOwn(record.rowId, record.offset) ? record.at : []
     if (record.kind === 'jobsOutput')
-      return record.steps.flatMap((step) => (isOwn(step.rowId, step.offset) ? partOfStep(step).offsets : []))
+      return record.changes.flatMap((each) => (isOwn(each.rowId, each.offset) ? partOfChange(each).offsets : []))
     if (record.kind === 'jobsChanged')
       return record.changes
         .filter(({ rowId, offset }) => isOwn(rowId, offset))

@@ -10,41 +10,46 @@ import {
 } from '@gomq/protocol'
 import { AwaitedRecord } from '../log/awaited-record.js'
 import type { Job } from '../state/jobs/job.js'
-import type { OutputStep, OutputWriter } from '../state/jobs/job-outputs.js'
+import type { OutputChange, OutputWriter } from '../state/jobs/job-outputs.js'
 import type { Jobs } from '../state/jobs/jobs.js'
 import type { TakenChanges } from './job-port.js'
 import { RESULT_OVERHEAD_BYTES, RESULT_TTL_MS } from './job-results.js'
 import { RecentChunks } from './recent-chunks.js'
 
-/** An output with its pending steps. */
+/** An output with its pending changes. */
 interface LatestOutput {
   readonly writer: OutputWriter
   /** What it counts against the limit. A rewind lowers that only when it has committed. */
   readonly bytes: number
-  /** The record of its last step; undefined: that has committed. */
+  /** The same for its named steps, with the number of their records. */
+  readonly steps?: { readonly count: number; readonly bytes: number } | undefined
+  /** The record of its last change; undefined: that has committed. */
   readonly record?: AwaitedRecord
 }
 
-interface PendingStep extends LatestOutput {
+interface PendingChange extends LatestOutput {
   readonly job: Job
   readonly chunks: readonly Uint8Array[]
   /** For a rewind: the first offset to discard. */
   readonly from: number | undefined
+  readonly isSteps: true | undefined
 }
 
-/** The steps of outputs that have not committed. Those of all jobs share the next record of the groups. */
+/** The changes of outputs that have not committed. Those of all jobs share the next record of the groups. */
 export class PendingOutputs {
   readonly recent: RecentChunks = new RecentChunks()
-  /** Upper bound for the size in the log of the steps that are in no record yet. */
+  /** Upper bound for the size in the log of the changes that are in no record yet. */
   unwrittenBytes = 0
   readonly #stored: Jobs
   readonly #crc32: Crc32
   readonly #nowMs: () => number
   /** By row id. */
-  readonly #latest = new Map<number, PendingStep>()
+  readonly #latest = new Map<number, PendingChange>()
   /** By group. */
-  #unwritten = new Map<string, PendingStep[]>()
+  #unwritten = new Map<string, PendingChange[]>()
   #nextRecord = new AwaitedRecord()
+  /** By row id: the offset of the last named step, while that has not committed. */
+  readonly #lastSteps = new Map<number, number>()
 
   constructor(stored: Jobs, crc32: Crc32, nowMs: () => number) {
     this.#stored = stored
@@ -78,47 +83,41 @@ export class PendingOutputs {
     return Boolean(writer?.sequence) && last >= 0 && last < lossEnd && !this.#latest.has(rowId)
   }
 
-  /** Whether a worker has had more steps confirmed than the output has. @param written  its next sequence */
+  /** Whether a worker has had more writes confirmed than the output has. @param written  its next sequence */
   lacks(rowId: number, written: number): boolean {
     return written > (this.of(rowId)?.writer.sequence ?? 0)
   }
 
-  /** @param writer  as it is after the step */
-  append(job: Job, writer: OutputWriter, chunks: readonly Uint8Array[]): AwaitedRecord {
-    return this.#add(job, writer, chunks, undefined)
+  /** @param writer  as it is after the write */
+  append(job: Job, writer: OutputWriter, chunks: readonly Uint8Array[], isSteps?: true): AwaitedRecord {
+    return this.#add(job, writer, chunks, undefined, isSteps)
   }
 
   /**
-   * Discards the chunks behind the job's last checkpoint or suspension, or all if it has neither. All are in one log,
-   * so offsets are the marks. They have committed, because no handler starts before that.
+   * Discards the chunks behind the job's last checkpoint, suspension or named step, or all if it has none. All are in
+   * one log, so offsets are the marks. Only a step may not have committed, so {@link take} looks for that.
    */
   rewind(job: Job, writer: OutputWriter): AwaitedRecord {
     const checkpointAt = this.#stored.checkpoints.byRowId.get(job.rowId) ?? OUTPUT_START
     return this.#add(job, writer, [], Math.max(checkpointAt, job.wait?.suspendedAt ?? OUTPUT_START))
   }
 
-  /** Takes the steps, with one batch for each group that has new chunks. @param first  where the first will be */
+  /** Takes the changes, with one batch for each group that has new chunks. @param first  where the first will be */
   take(first: number): TakenChanges {
     const [byGroup, record] = [this.#unwritten, this.#nextRecord]
     this.#unwritten = new Map()
     this.#nextRecord = new AwaitedRecord()
     this.unwrittenBytes = 0
-    const steps: OutputStep[] = []
+    const changes: OutputChange[] = []
     const batches: TakenChanges['batches'][number][] = []
     let next = first
     for (const [group, pending] of byGroup) {
       const builder = new BatchBuilder(RESULTS_PREFIX + group, 1, RESULT_TTL_MS)
-      for (const { job, writer, chunks, from = next } of pending) {
-        const { member, dispatchId, sequence } = writer
-        steps.push({
-          rowId: job.rowId,
-          offset: job.offset,
-          member,
-          dispatchId,
-          sequence,
-          from,
-          sizes: chunks.map(sizeOf),
-        })
+      for (const { job, writer, chunks, from: mark, isSteps } of pending) {
+        const [{ rowId, offset }, { member, dispatchId, sequence }] = [job, writer]
+        const from = mark === undefined ? next : Math.max(mark, this.#lastStepOf(rowId))
+        changes.push({ rowId, offset, member, dispatchId, sequence, from, sizes: chunks.map(sizeOf), isSteps })
+        if (isSteps) this.#lastSteps.set(rowId, next)
         for (const value of chunks) {
           builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
           this.recent.add(next++, value)
@@ -129,19 +128,35 @@ export class PendingOutputs {
       batches.push({ topic: builder.topic, batch })
     }
     const handleCommitted = () => {
-      for (const { rowId } of steps) if (this.#latest.get(rowId)?.record === record) this.#latest.delete(rowId)
+      for (const { rowId } of changes) {
+        if (this.#latest.get(rowId)?.record !== record) continue
+        this.#latest.delete(rowId)
+        this.#lastSteps.delete(rowId)
+      }
       record.handleStored(this.#nowMs())
     }
-    return { batches, records: [{ kind: 'jobsOutput', steps }], handleCommitted }
+    return { batches, records: [{ kind: 'jobsOutput', changes }], handleCommitted }
   }
 
-  #add(job: Job, writer: OutputWriter, chunks: readonly Uint8Array[], from: number | undefined): AwaitedRecord {
-    const bytes = (this.of(job.rowId)?.bytes ?? 0) + countedBytesOf(chunks)
-    const step = { job, writer, chunks, from, bytes, record: this.#nextRecord }
-    this.#latest.set(job.rowId, step)
-    if (!this.#unwritten.get(job.attributes.group)?.push(step)) this.#unwritten.set(job.attributes.group, [step])
+  #lastStepOf(rowId: number): number {
+    return this.#lastSteps.get(rowId) ?? this.#stored.outputs.of(rowId)?.steps?.last ?? OUTPUT_START
+  }
+
+  #add(
+    job: Job,
+    writer: OutputWriter,
+    chunks: readonly Uint8Array[],
+    from: number | undefined,
+    isSteps?: true,
+  ): AwaitedRecord {
+    let { bytes = 0, steps } = this.of(job.rowId) ?? {}
+    if (!isSteps) bytes += countedBytesOf(chunks)
+    else steps = { count: (steps?.count ?? 0) + chunks.length, bytes: (steps?.bytes ?? 0) + countedBytesOf(chunks) }
+    const change = { job, writer, chunks, from, isSteps, bytes, steps, record: this.#nextRecord }
+    this.#latest.set(job.rowId, change)
+    if (!this.#unwritten.get(job.attributes.group)?.push(change)) this.#unwritten.set(job.attributes.group, [change])
     this.unwrittenBytes += loggedBytesOf(chunks)
-    return step.record
+    return change.record
   }
 }
 

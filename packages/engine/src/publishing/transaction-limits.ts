@@ -1,5 +1,6 @@
 import {
   BULK_BYTES_MAX,
+  bytesOfWaitingSteps,
   frameBytesMaxFor,
   GomqError,
   isBulk,
@@ -38,7 +39,9 @@ export function checkTransactionSize(
   const parts = [
     ...given.map(({ batch }) => batch),
     ...(results ?? []).map((result) => ({ byteLength: bytesOfResult(result) })),
-    ...(suspensions ?? []).map(({ checkpoint }) => ({ byteLength: RESULT_OVERHEAD_BYTES + (checkpoint?.length ?? 0) })),
+    ...(suspensions ?? []).map(({ checkpoint, steps }) => ({
+      byteLength: RESULT_OVERHEAD_BYTES + (checkpoint?.length ?? 0) + bytesOfWaitingSteps(steps),
+    })),
   ]
   const children = suspensions?.reduce((sum, { after }) => sum + after.length, 0) ?? 0
   if (children > TRANSACTION_CHILDREN_MAX)

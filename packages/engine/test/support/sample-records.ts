@@ -249,7 +249,7 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'jobCheckpoint', rowId: 812, offset: 812, at: 960 },
   {
     kind: 'jobsOutput',
-    steps: [{ rowId: 812, offset: 812, member: 9, dispatchId: 2, sequence: 2, from: 961, sizes: [70, 66] }],
+    changes: [{ rowId: 812, offset: 812, member: 9, dispatchId: 2, sequence: 2, from: 961, sizes: [70, 66] }],
   },
   {
     kind: 'jobUpdated',

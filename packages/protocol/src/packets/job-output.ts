@@ -1,4 +1,4 @@
-import { bool, bytes, type Field, integer, list } from './field.js'
+import { addedLater, bool, bytes, type Field, integer, list } from './field.js'
 import { tuple } from './tuple.js'
 
 /** The most chunks in one write, and in one page. */
@@ -13,6 +13,8 @@ export interface OutputWrite {
   readonly sequence: number
   /** As msgpack. None is a rewind: the handler starts again, so the chunks behind the checkpoint are discarded. */
   readonly chunks: Uint8Array[]
+  /** Whether the chunks are the records of named steps. They share the sequence, but have their own list. */
+  readonly isSteps?: boolean | null | undefined
 }
 
 /** The next part of a job's valid output. */
@@ -29,7 +31,11 @@ const counter = integer(0, Number.MAX_SAFE_INTEGER)
 const chunks = list(bytes, OUTPUT_CHUNKS_MAX)
 
 /** {@link OutputWrite} in a packet. */
-export const outputWriteField: Field<OutputWrite> = tuple<OutputWrite>({ sequence: counter, chunks })
+export const outputWriteField: Field<OutputWrite> = tuple<OutputWrite>({
+  sequence: counter,
+  chunks,
+  isSteps: addedLater(bool),
+})
 
 /** {@link OutputPage} in a packet. */
 export const outputPageField: Field<OutputPage> = tuple<OutputPage>({

@@ -202,11 +202,12 @@ export interface ProgressPacket {
  * - `children`: answers with the jobs of its `after` and their results, from index `from` on.
  * - `output`, with the feature `job-output`: waits for output behind the cursor `seen`, and answers with a page. If
  *   there is none when the job or the wait ends, it answers with the job.
+ * - `steps`: answers at once with a page of the records of its steps behind `seen`. An empty page is the last.
  */
 export interface JobreqPacket {
   readonly type: typeof PacketType.JOBREQ
   readonly requestId: number
-  readonly action: 'status' | 'result' | 'cancel' | 'children' | 'output'
+  readonly action: 'status' | 'result' | 'cancel' | 'children' | 'output' | 'steps'
   /** Empty: any group; then `id` must be given. */
   readonly group: string
   /** Nil: the newest job of the group with the `name`. */
@@ -268,7 +269,7 @@ export interface JobrespPacket {
   readonly jobs: (ListedJob | null)[]
   /** Whether this request has cancelled the job. */
   readonly isCancelled: boolean
-  /** For `output`, in place of the job. */
+  /** For `output` and `steps`, in place of the job. */
   readonly output?: OutputPage | null | undefined
   /** For the `status` of a parent: how many of the children that the user may see are in each state. */
   readonly childCounts?: number[] | null | undefined
@@ -359,7 +360,7 @@ export const JOBREQ: PacketTable<JobreqPacket> = {
   name: 'JOBREQ',
   fields: {
     requestId: u32,
-    action: oneOf('status', 'result', 'cancel', 'children', 'output'),
+    action: oneOf('status', 'result', 'cancel', 'children', 'output', 'steps'),
     group,
     id: nullable(word),
     name: nullable(word),

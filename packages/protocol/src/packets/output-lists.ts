@@ -1,5 +1,5 @@
-import { bytes, integer, list, text, u32 } from './field.js'
-import { OUTPUT_CHUNKS_MAX } from './job-output.js'
+import { addedLater, bool, bytes, integer, list, text, u32 } from './field.js'
+import { OUTPUT_CHUNKS_MAX, type OutputWrite } from './job-output.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { tuple } from './tuple.js'
@@ -8,13 +8,11 @@ import { tuple } from './tuple.js'
 export const OUTPUT_LIST_MAX = 1_000
 
 /** The action `write` of QUEUEREQ, as an entry of WRITES. */
-export interface ListedWrite {
+export interface ListedWrite extends OutputWrite {
   readonly requestId: number
   readonly id: string
   readonly member: number
   readonly dispatchId: number
-  readonly sequence: number
-  readonly chunks: Uint8Array[]
 }
 
 /**
@@ -67,6 +65,7 @@ const write = tuple<ListedWrite>({
   dispatchId: counter,
   sequence: counter,
   chunks,
+  isSteps: addedLater(bool),
 })
 const page = tuple<PushedPage>({ requestId: u32, offsets: list(counter, OUTPUT_CHUNKS_MAX), chunks })
 

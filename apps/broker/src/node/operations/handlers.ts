@@ -21,6 +21,7 @@ import { addingHandlers } from './jobs/enqueue-handlers.js'
 import { jobHandlers } from './jobs/job-handlers.js'
 import { outputHandlers } from './jobs/output-handlers.js'
 import { queueHandlers } from './jobs/queue-handlers.js'
+import { stepHandlers } from './jobs/step-handlers.js'
 import { delayedHandlers } from './messages/delayed-handlers.js'
 import { messageHistory } from './messages/message-history.js'
 import { messagePage } from './messages/message-page.js'
@@ -88,6 +89,7 @@ export function adminHandlers({
     ...addingHandlers(broker, messageBytesMax),
     ...jobHandlers(broker),
     ...outputHandlers(broker),
+    ...stepHandlers(broker),
     ...queueHandlers(broker, history?.groups),
     ...tenantHandlers(broker),
     ...groupHandlers(broker, history?.groups),

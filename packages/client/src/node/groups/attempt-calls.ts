@@ -1,16 +1,9 @@
-import type {
-  JobUpdate,
-  ListedJob,
-  PackedResult,
-  ReportedOutcome,
-  SuspensionTerms,
-  TenantSettings,
-} from '@gomq/protocol'
+import type { JobUpdate, PackedResult, ReportedOutcome, SuspensionTerms, TenantSettings } from '@gomq/protocol'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { ChildJob } from '../jobs/suspend-options.js'
 import { numberOf, refuse } from '../options/option-rules.js'
+import type { JobSteps, StepsPort } from '../steps/job-steps.js'
 import type { Message } from '../subscribing/message.js'
-import type { RefusableSaves } from './refused-saves.js'
 import type { WatchedCall } from './watched-call.js'
 
 /** What a message needs to know about its group. */
@@ -32,14 +25,12 @@ export interface AttemptedMessage extends Message {
 }
 
 /** What a message of a group asks of its attempt: an `Attempt`, or in a handler's thread a `ThreadAttempt`. */
-export interface AttemptCalls extends RefusableSaves {
+export interface AttemptCalls extends StepsPort {
   /** 1 for the first attempt. */
   readonly number: number
   /** Undefined in a thread. */
   readonly group: string | undefined
   readonly traits: GroupTraits
-  /** Largest result or chunk, in bytes. */
-  readonly resultBytesMax: number
   readonly signal: AbortSignal
   /** The first decision of the program or its worker; undefined if there is none yet. */
   readonly outcome: ReportedOutcome['kind'] | undefined
@@ -47,6 +38,8 @@ export interface AttemptCalls extends RefusableSaves {
   readonly isSettled: boolean
   /** The last checkpoint that is stored, as msgpack. */
   readonly checkpoint: Uint8Array | undefined
+  /** Undefined until the handler takes a named step. */
+  steps: JobSteps | undefined
 
   /** If the result has no value, the job is done without one. */
   ack(result: PackedResult | undefined): Promise<void>
@@ -70,8 +63,6 @@ export interface AttemptCalls extends RefusableSaves {
   progress(value: Uint8Array): void
   log(line: string): void
   charge(cost: number): void
-  /** The jobs that this job has waited for, from an index on. */
-  childrenFrom(from: number): Promise<readonly (ListedJob | null)[]>
 
   /** An unhandled rejection is ignored, because the attempt fails with it or has ended. */
   write(chunk: PackedResult): Promise<void>

@@ -62,9 +62,12 @@ export class AttemptWrites {
   }
 
   write({ value, code, error }: PackedResult): Promise<void> {
-    const send = (output: OutputWrite) => this.saves.write(() => this.#port.write(output))
-    this.#output ??= new OutputBuffer(send, this.#port.chunkBytesMax, this.saves.pending)
-    return value === null ? this.#output.fail(new GomqError(code as ErrorCode, error!)) : this.#output.add(value)
+    const output = this.#openOutput()
+    return value === null ? output.fail(new GomqError(code as ErrorCode, error!)) : output.add(value)
+  }
+
+  storeStep(record: Uint8Array): Promise<void> {
+    return this.#openOutput().add(record, true)
   }
 
   async saveCheckpoint(checkpoint: Uint8Array): Promise<void> {
@@ -80,5 +83,10 @@ export class AttemptWrites {
   /** Adds a save to {@link pending} that has not reached {@link save} yet. It ends after the earlier ones. */
   expect(save: Promise<unknown>): void {
     this.#expected = save
+  }
+
+  #openOutput(): OutputBuffer {
+    const send = (output: OutputWrite) => this.saves.write(() => this.#port.write(output), output.isSteps === true)
+    return (this.#output ??= new OutputBuffer(send, this.#port.chunkBytesMax, this.saves.pending))
   }
 }

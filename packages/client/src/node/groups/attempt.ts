@@ -7,6 +7,7 @@ import {
   type JobUpdate,
   type ListedJob,
   OUTCOMES,
+  type OutputPage,
   type PackedResult,
   type ReportedOutcome,
   type SuspensionTerms,
@@ -19,6 +20,8 @@ import { packedResultOf, warnOfMissingResult } from '../jobs/job-results.js'
 import type { ChildJob } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
 import { reportFailure } from '../publishing/request-failure.js'
+import type { JobSteps } from '../steps/job-steps.js'
+import type { StepSuspension } from '../steps/step-waits.js'
 import { silent } from '../subscribing/silent.js'
 import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
 import { type AttemptCalls, type AttemptedMessage, type GroupTraits, wantedMsOf } from './attempt-calls.js'
@@ -46,7 +49,7 @@ type State =
   | { readonly is: 'running' }
   /** The handler wants to give the message back, which waits for its end. It may still save and write. */
   | { readonly is: 'decided'; readonly outcome: ReportedOutcome; readonly failure: unknown; readonly atMs: number }
-  /** A time limit or a closing worker has stopped the handler, and the worker chooses the outcome. */
+  /** A time limit, a closing worker or a call of children has stopped the handler. The worker chooses the outcome. */
   | { readonly is: 'takenOver'; readonly refusal: GomqError; readonly hasSaved: boolean }
   /** The outcome is on its way, or stored. */
   | {
@@ -58,6 +61,16 @@ type State =
     }
   /** Another call of the handler goes on with the message, in a new `Attempt`. */
   | { readonly is: 'replaced'; readonly refusal: GomqError }
+
+/** What an attempt knows of the worker whose handler has its message. */
+interface Handler<M = AttemptedMessage> {
+  readonly isBatch?: true
+  /**
+   * Called when a checkpoint is stored, and before a step begins. The handler gets what it throws.
+   * @param isIdle  whether no step runs that the job's signal would abort
+   */
+  handleCheckpoint(message: M, isIdle: boolean): void
+}
 
 const OPEN: State = { is: 'open' }
 const RUNNING: State = { is: 'running' }
@@ -82,6 +95,7 @@ export class Attempt implements AttemptCalls {
   readonly held: HeldMessage
   readonly stop: AttemptStop
   hasRefusedSave = false
+  steps: JobSteps | undefined
   readonly #message: AttemptedMessage
   readonly #owner: GroupMessageOwner
   #state = OPEN
@@ -91,7 +105,7 @@ export class Attempt implements AttemptCalls {
   #settlingCall: WatchedCall<unknown> | undefined
   /** Made on first use, because most handlers neither save nor write. */
   #writes: AttemptWrites | undefined
-  #onCheckpoint: ((message: AttemptedMessage) => void) | undefined
+  #handler: Handler | undefined
 
   constructor(message: AttemptedMessage, owner: GroupMessageOwner, held: HeldMessage) {
     this.#message = message
@@ -128,12 +142,9 @@ export class Attempt implements AttemptCalls {
 
   // The handler
 
-  /**
-   * Called before the handler starts. Keeps the message until its outcome is reported.
-   * @param onCheckpoint  gets the message when a checkpoint is stored. The handler gets what it throws
-   */
-  handleStarted<M extends AttemptedMessage>(onCheckpoint?: (message: M) => void): void {
-    this.#onCheckpoint = onCheckpoint as ((message: AttemptedMessage) => void) | undefined
+  /** Called before the handler starts. Keeps the message until its outcome is reported. */
+  handleStarted<M extends AttemptedMessage>(handler?: Handler<M>): void {
+    this.#handler = handler as Handler | undefined
     this.#state = RUNNING
     this.#owner.extend(this.held, Number.POSITIVE_INFINITY)
   }
@@ -153,7 +164,7 @@ export class Attempt implements AttemptCalls {
     this.#state = { is: 'replaced', refusal: this.#reassigned('its batch has failed') }
     return create((message) => {
       const next = new Attempt(message, this.#owner, this.held)
-      next.handleStarted(this.#onCheckpoint)
+      next.handleStarted(this.#handler)
       if (this.#writes !== undefined) next.#openWrites().continueFrom(this.#writes)
       return next
     })
@@ -164,9 +175,15 @@ export class Attempt implements AttemptCalls {
   }
 
   abort(reason: unknown, hasFailed = false): void {
-    if (hasFailed && !this.isSettled && !this.isTakenOver)
-      this.#state = { is: 'takenOver', refusal: this.#reassigned(reasonOf(reason)), hasSaved: false }
+    if (hasFailed) this.takeOver(reasonOf(reason))
     this.stop.abort(reason)
+  }
+
+  /** From now on the program cannot settle the message, unless it has already. @returns whether that is new */
+  takeOver(why: string): boolean {
+    if (this.isSettled || this.isTakenOver) return false
+    this.#state = { is: 'takenOver', refusal: this.#reassigned(why), hasSaved: false }
+    return true
   }
 
   async extend(ms: number | undefined): Promise<void> {
@@ -423,6 +440,41 @@ export class Attempt implements AttemptCalls {
     return jobId === undefined ? [] : this.#openWrites().saves.read(() => this.#owner.children(jobId, from))
   }
 
+  // Named steps
+
+  async readSteps(): Promise<Uint8Array[]> {
+    const records: Uint8Array[] = []
+    for (let seen: string | null = null; ;) {
+      const page: OutputPage = await this.#openWrites().saves.read(() => this.#owner.steps(this.#message.jobId!, seen))
+      if (page.chunks.length === 0) return records
+      records.push(...page.chunks)
+      seen = `${page.offsets.at(-1)}`
+    }
+  }
+
+  beginStep(isAlone: boolean): void {
+    const refusal = this.#whyTooLate('each step') ?? this.#refusal ?? this.writeFailure
+    if (refusal !== undefined) throw refusal
+    this.#handler?.handleCheckpoint(this.#message, isAlone)
+  }
+
+  async storeStep(record: Uint8Array): Promise<void> {
+    const refusal = this.#whyTooLate('each step')
+    if (refusal !== undefined) throw refusal
+    await this.#openWrites().storeStep(record)
+  }
+
+  decideToSuspend(): boolean {
+    if (this.#handler === undefined || this.#handler.isBatch)
+      throw new GomqError('INVALID_ARGUMENT', 'a call or a sleep needs a handler that gets one job at a time')
+    return this.#loss === undefined && this.takeOver('it suspends for a call or a sleep')
+  }
+
+  suspendAsDecided([terms, added]: StepSuspension): Promise<void> {
+    if (this.#state.is === 'takenOver') this.#state = RUNNING
+    return this.suspend(terms, added)
+  }
+
   // Saves and output
 
   /** Undefined before the first call that may stall. */
@@ -455,7 +507,7 @@ export class Attempt implements AttemptCalls {
   saveCheckpoint(checkpoint: Uint8Array): Promise<void> {
     return this.#save('saveCheckpoint', async (writes) => {
       await writes.saveCheckpoint(checkpoint)
-      if (this.#state.is !== 'replaced') this.#onCheckpoint?.(this.#message)
+      if (this.#state.is !== 'replaced') this.#handler?.handleCheckpoint(this.#message, true)
     })
   }
 

@@ -183,6 +183,8 @@ export class GroupConsumer<T = unknown> {
       },
       children: async (id, from) =>
         (await askAboutJob(owner, this.#membership.request.group, id, { action: 'children', from })).jobs,
+      steps: async (id, seen) =>
+        (await askAboutJob(owner, this.#membership.request.group, id, { action: 'steps', seen })).output!,
     }
     this.#source = {
       isAutoAck,

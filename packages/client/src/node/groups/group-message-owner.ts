@@ -1,4 +1,4 @@
-import type { JobUpdate, ListedJob, OutputWrite, PackedResult, ReportedOutcome } from '@gomq/protocol'
+import type { JobUpdate, ListedJob, OutputPage, OutputWrite, PackedResult, ReportedOutcome } from '@gomq/protocol'
 import type { HeldMessage, PausedOutcome } from '../../session/groups/membership.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { ChildJob } from '../jobs/suspend-options.js'
@@ -30,6 +30,8 @@ export interface GroupMessageOwner {
   commit(message: TransactedMessage, children: readonly ChildJob[]): Promise<unknown>
   /** Asks for the jobs that a job has waited for, from an index on. */
   children(jobId: string, from: number): Promise<readonly (ListedJob | null)[]>
+  /** Asks for the records of a job's steps behind a cursor. */
+  steps(jobId: string, seen: string | null): Promise<OutputPage>
   /** Extends the deadline to at least `ms` milliseconds from now; undefined means the group's `ackTimeoutMs`. */
   extend(held: HeldMessage, ms: number | undefined): void
   traits(held: HeldMessage): GroupTraits

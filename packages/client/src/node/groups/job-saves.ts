@@ -55,9 +55,12 @@ export class JobSaves {
     return this.#inOrder(this.#repeat(ask))
   }
 
-  /** Repeats a write of output until it is stored or refused. Unlike a save, no later one replaces it. */
-  write(send: () => Promise<unknown>): Promise<void> {
-    return this.#inOrder(this.#write(send))
+  /**
+   * Repeats a write of output until it is stored or refused. Unlike a save, no later one replaces it.
+   * @param waitsForDisk  true for steps, whose work a failed attempt would repeat
+   */
+  write(send: () => Promise<unknown>, waitsForDisk: boolean): Promise<void> {
+    return this.#inOrder(this.#write(send, waitsForDisk))
   }
 
   /** Counts the time of another call of the handler, if it stalls. @returns a function that ends the call */
@@ -120,14 +123,15 @@ export class JobSaves {
     }
   }
 
-  async #write(send: () => Promise<unknown>): Promise<void> {
+  async #write(send: () => Promise<unknown>, waitsForDisk: boolean): Promise<void> {
     for (let denials = 0; this.#attempt.loss() === undefined;) {
       try {
         return await this.#unlessLost(send())
       } catch (error) {
         const { code, retriable } = GomqError.from(error)
         // Only jobs that end free a full disk, so they must not wait for it.
-        const mayPass = code === 'MESSAGE_REASSIGNED' ? denials++ < DENIALS_MAX : retriable && code !== 'DISK_FULL'
+        const mayPass =
+          code === 'MESSAGE_REASSIGNED' ? denials++ < DENIALS_MAX : retriable && (waitsForDisk || code !== 'DISK_FULL')
         if (!mayPass || this.#attempt.isSettled() || this.#attempt.loss()) throw this.#attempt.loss() ?? error
         await new Promise<void>((resolve) => after(RETRY_MS, resolve))
       }

@@ -6,15 +6,21 @@ const BUFFER_BYTES = 256 * 1024
 
 const WRITABLE = Promise.resolve()
 
+interface OpenWrite {
+  readonly chunks: Uint8Array[]
+  readonly isSteps: true | undefined
+  bytes: number
+}
+
 /**
  * The output of a running job on its way to the broker. One write is sent at a time, and the chunks that come meanwhile
- * form the next. Checkpoints take their place in the same line. After a failure nothing more is sent.
+ * form the next. Checkpoints and steps take their place in the same line. After a failure nothing more is sent.
  */
 export class OutputBuffer {
   readonly #send: (write: OutputWrite) => Promise<unknown>
   readonly #writeBytesMax: number
   /** The write that still takes chunks. */
-  #open: { readonly chunks: Uint8Array[]; bytes: number } | undefined
+  #open: OpenWrite | undefined
   #pending: Promise<unknown> | undefined
   #sequence = 0
   #bytes = 0
@@ -37,17 +43,20 @@ export class OutputBuffer {
     return this.#failure
   }
 
-  /** Resolves when there is space for another chunk. An unhandled rejection is ignored. */
-  add(chunk: Uint8Array): Promise<void> {
+  /**
+   * Resolves when there is space for another chunk; for the record of a step, when that is stored. An unhandled
+   * rejection is ignored.
+   */
+  add(chunk: Uint8Array, isSteps?: true): Promise<void> {
     if (this.#failure !== undefined) return silent(Promise.reject(this.#failure))
     const bytes = CHUNK_OVERHEAD_BYTES + chunk.byteLength
     let write = this.#open
-    if (write === undefined || write.chunks.length === OUTPUT_CHUNKS_MAX || write.bytes + bytes > this.#writeBytesMax)
-      write = this.#open = this.#enqueueWrite()
+    const isFull = write?.chunks.length === OUTPUT_CHUNKS_MAX || (write?.bytes ?? 0) + bytes > this.#writeBytesMax
+    if (write === undefined || isFull || write.isSteps !== isSteps) write = this.#open = this.#enqueueWrite(isSteps)
     write.chunks.push(chunk)
     write.bytes += bytes
     this.#bytes += bytes
-    return this.#bytes <= BUFFER_BYTES ? WRITABLE : this.stored()
+    return this.#bytes <= BUFFER_BYTES && !isSteps ? WRITABLE : this.stored()
   }
 
   /** Takes the place of a chunk that cannot be sent, and rejects when the earlier ones are stored. */
@@ -83,12 +92,12 @@ export class OutputBuffer {
     return await run()
   }
 
-  #enqueueWrite() {
-    const write = { chunks: [] as Uint8Array[], bytes: 0 }
+  #enqueueWrite(isSteps?: true): OpenWrite {
+    const write: OpenWrite = { chunks: [], isSteps, bytes: 0 }
     void this.inOrder(async () => {
       if (this.#open === write) this.#open = undefined
       try {
-        await this.#send({ sequence: this.#sequence, chunks: write.chunks })
+        await this.#send({ sequence: this.#sequence, chunks: write.chunks, ...(isSteps && { isSteps }) })
         this.#sequence += Math.max(1, write.chunks.length)
         this.#bytes -= write.bytes
       } catch (error) {

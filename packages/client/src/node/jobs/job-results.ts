@@ -1,4 +1,5 @@
 import {
+  type FailedChild,
   GomqError,
   JOB_PROGRESS_BYTES_MAX,
   jobErrorText,
@@ -69,18 +70,21 @@ export function unpacked(bytes: Uint8Array | null): unknown {
 
 /** The result of a job that has ended. @throws GomqError  why there is none */
 export function resultOf({ id, state, result, error, code }: ListedJob, group: string): unknown {
-  if (state === 'dead') {
-    const cause = Object.assign(new Error(error ?? 'the handler gave no reason'), code === null ? {} : { code })
-    throw new GomqError('JOB_DEAD', `job ${id} has failed for good: ${cause.message}`, { cause })
-  }
-  if (state === 'cancelled')
-    throw new GomqError(
-      'JOB_CANCELLED',
-      `job ${id} was cancelled${error === null ? '' : `: ${jobErrorText({ group, state, error })}`}`,
-    )
+  if (state === 'dead' || state === 'cancelled') throw failureOf({ id, state, error, code }, group)
   const missing = missingResultError({ id, state, code, error })
   if (missing !== undefined) throw missing
   return unpacked(result)
+}
+
+/** The error for whatever waits for a job that is dead or cancelled. */
+export function failureOf({ id, state, error, code }: Omit<FailedChild, 'group'>, group: string): GomqError {
+  if (state === 'cancelled')
+    return new GomqError(
+      'JOB_CANCELLED',
+      `job ${id} was cancelled${error === null ? '' : `: ${jobErrorText({ group, state, error })}`}`,
+    )
+  const cause = Object.assign(new Error(error ?? 'the handler gave no reason'), code === null ? {} : { code })
+  return new GomqError('JOB_DEAD', `job ${id} has failed for good: ${cause.message}`, { cause })
 }
 
 /**

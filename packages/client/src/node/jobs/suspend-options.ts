@@ -44,14 +44,19 @@ export interface SuspendWithChildren<State = unknown> extends Omit<SuspendOption
 export function splitChildren(given: SuspendOptions | SuspendWithChildren): [readonly ChildJob[], SuspendOptions] {
   if (!isRecord(given) || !('children' in given)) return [[], given as SuspendOptions]
   const { children, after = [], ...options } = given as SuspendWithChildren
-  const all = listOf('children', children, 'an array of { queue, value }')
+  return [checkChildren(listOf('children', children, 'an array of { queue, value }')), { ...options, after }]
+}
+
+/** @returns them in a form that can pass between threads. @throws GomqError INVALID_ARGUMENT */
+export function checkChildren<Child extends ChildJob>(all: readonly Child[]): Child[] {
   for (const [i, child] of all.entries()) {
-    if (typeof child !== 'object' || child === null) refuse(`children[${i}]`, child, '{ queue, value }')
+    if (typeof child !== 'object' || child === null)
+      refuse(`children[${i}]`, child, '{ queue, value }, as queue.prepare returns it')
     if (typeof child.queue !== 'string')
       refuse(`children[${i}].queue`, child.queue, "a name, which means a queue of this job's cluster")
   }
   // The objects of Temporal cannot be copied to another thread.
-  return [all.map(withoutTemporal), { ...options, after }]
+  return all.map(withoutTemporal) as Child[]
 }
 
 /**

@@ -8,6 +8,7 @@ import type {
   JobRemoveOptions,
 } from '../jobs/job-lists.js'
 import type { Schedule } from '../publishing/schedules.js'
+import type { PreparedJob } from '../steps/prepared-job.js'
 import type { HandlerFile } from '../threads/handler-file.js'
 import type { SchemaInput, SchemaOutput } from '../typed/standard-schema.js'
 import type { BatchOptions } from '../workers/batches/worker-batch.js'
@@ -15,7 +16,7 @@ import type { AddedJob, JobKinds, ResultOf, ReturnedBy } from './job-kinds.js'
 import type { Queue, QueueScheduleOptions, ScheduledJobOptions } from './queue.js'
 import type { QueueEvents, QueueEventsOptions } from './queue-events.js'
 import type { QueueJob } from './queue-job.js'
-import type { QueueJobOptions, QueueWorkerOptions } from './queue-options.js'
+import type { PrepareOptions, QueueJobOptions, QueueWorkerOptions } from './queue-options.js'
 import type { QueueWorker } from './queue-worker.js'
 
 type Names<K> = keyof K & string
@@ -48,7 +49,18 @@ export type KindHandlers<K extends JobKinds> = {
 export interface KindQueue<K extends JobKinds>
   extends Omit<
     Queue<SchemaOutput<K[Names<K>]>, ResultOf<K[Names<K>]>, SchemaInput<K[Names<K>]>>,
-    'kinds' | 'add' | 'addAll' | 'work' | 'schedule' | 'jobs' | 'remove' | 'counts' | 'page' | 'retry' | 'events'
+    | 'kinds'
+    | 'add'
+    | 'addAll'
+    | 'prepare'
+    | 'work'
+    | 'schedule'
+    | 'jobs'
+    | 'remove'
+    | 'counts'
+    | 'page'
+    | 'retry'
+    | 'events'
   > {
   /** The option `kinds`. */
   readonly kinds: K
@@ -59,6 +71,11 @@ export interface KindQueue<K extends JobKinds>
   ): Promise<AddedJob<K, N>>
   /** As `queue.addAll`. Each job needs a `kind`. */
   addAll(jobs: Iterable<NewJob<K>>): Promise<AddedJob<K, Names<K>>[]>
+  /** As `queue.prepare`. The job needs a `kind`. */
+  prepare<N extends Names<K>>(
+    value: SchemaInput<K[N]>,
+    options: PrepareOptions & { readonly kind: N },
+  ): PreparedJob<ResultOf<K[N]>>
   /** Calls one function with arrays of jobs of all kinds. */
   work(
     handler: (jobs: KindJob<K>[]) => unknown,

@@ -22,10 +22,14 @@ import { printAs } from '../jobs/printing.js'
 import { type SuspendOptions, type SuspendWithChildren, splitChildren, suspensionOf } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
 import { isRecord, refuse } from '../options/option-rules.js'
+import type { Duration, Time } from '../options/temporal.js'
 import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/updated-payload.js'
 import { type Objects, type Origin, objectsIn, ValueHistory } from '../payload-updates/value-history.js'
+import { JobSteps } from '../steps/job-steps.js'
+import type { PreparedJob } from '../steps/prepared-job.js'
+import type { CallOptions, WaitOptions } from '../steps/step-waits.js'
 import { silent } from '../subscribing/silent.js'
-import type { Checkpoint } from '../typed/arrived.js'
+import type { Arrived, Checkpoint } from '../typed/arrived.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
 import { wholeCharacters } from './whole-characters.js'
 
@@ -152,6 +156,65 @@ export class QueueJob<
     if (chunk === undefined) return Promise.resolve()
     const whole = typeof chunk === 'string' ? wholeCharacters(attempt, chunk) : chunk
     return attempt.write(packResult(whole, attempt.resultBytesMax, 'chunk'))
+  }
+
+  /**
+   * Runs a function, unless the job has stored a step of this name, and resolves with its stored result. So after a
+   * crash, a retry or a deployment, only the steps that were in progress run again. A step that throws stores nothing.
+   * Only names matter: steps may run side by side, and a deployment may add or remove some.
+   *
+   *     const order = await job.step('load', () => shop.order(job.value.id))
+   *     await job.step('pay', () => bank.refund(order, { idempotencyKey: job.id }))
+   *
+   * A result that cannot be stored does not fail the step. You get an object that throws when you use it.
+   *
+   * @param name  1 to 256 characters, used once in each run of the handler
+   * @throws GomqError ABORTED  the worker is closing, or the job is being suspended. The function has not run
+   * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has ended, or this worker has lost the job
+   * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED  the name is wrong, or the job has 10,000 steps. If the handler
+   *   does not catch it, the job is dead at once
+   */
+  step<Result>(name: string, run: () => Result): Promise<Arrived<Awaited<Result>>> {
+    return this.#steps.step(name, run) as Promise<Arrived<Awaited<Result>>>
+  }
+
+  /**
+   * A {@link step} that adds a child, and resolves with its result. The job is suspended meanwhile, and holds no slot:
+   * the call throws, and the handler runs again from the top when the child has finished. Let that error end the
+   * handler. Calls and sleeps that start together wait together.
+   *
+   *     const invoice = await job.call('invoice', invoices.prepare(order))
+   *
+   * @throws GomqError ABORTED  the job is being suspended
+   * @throws GomqError JOB_DEAD, JOB_CANCELLED  the child has failed. If the handler does not catch it, the job is dead,
+   *   and its retry retries the child
+   */
+  call<Result>(name: string, child: PreparedJob<Result>, options?: CallOptions): Promise<Result>
+  /** Calls several children, and resolves with their results in the same order. It throws when all have finished. */
+  call<const Children extends readonly PreparedJob[]>(
+    name: string,
+    children: Children,
+    options?: WaitOptions,
+  ): Promise<{ -readonly [Index in keyof Children]: Children[Index] extends PreparedJob<infer R> ? R : never }>
+  call(name: string, children: PreparedJob | PreparedJob[], options: CallOptions = {}): Promise<unknown> {
+    return this.#steps.call(name, children, options)
+  }
+
+  /**
+   * A {@link step} that suspends the job as {@link call} does, for some milliseconds or until a time.
+   *
+   *     await job.sleep('cool off', 86_400_000)
+   *
+   * @param time  at most ten years, by the broker's clock
+   * @throws GomqError ABORTED  the job is being suspended
+   */
+  sleep(name: string, time: Duration | Time, options: WaitOptions = {}): Promise<void> {
+    return this.#steps.sleep(name, time, options) as Promise<void>
+  }
+
+  get #steps(): JobSteps {
+    const attempt = this[internal.calls]
+    return (attempt.steps ??= new JobSteps(attempt))
   }
 
   /**

@@ -75,6 +75,9 @@ export interface QueueJobOptions extends Omit<JobOptions, 'keepMs'>, WithDuratio
   readonly keepMs?: Duration | undefined
 }
 
+/** Options of `queue.prepare`. */
+export type PrepareOptions = Omit<QueueJobOptions, 'after' | 'onChildFailure' | 'qos' | 'signal' | 'timeoutMs'>
+
 /** Options of `queue.work`. */
 export type QueueWorkerOptions = Pick<WorkerOptions, 'concurrency' | 'timeoutMs' | 'signal' | 'prefetch'>
 

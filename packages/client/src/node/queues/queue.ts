@@ -28,6 +28,7 @@ import { checkNames } from '../options/option-names.js'
 import { refuse } from '../options/option-rules.js'
 import type { WithDurations } from '../options/temporal.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from '../publishing/schedules.js'
+import { awaitingCheck, type PreparedJob } from '../steps/prepared-job.js'
 import type { HandlerFile } from '../threads/handler-file.js'
 import type { Transaction } from '../transactions/transaction.js'
 import type { BatchOptions } from '../workers/batches/worker-batch.js'
@@ -40,10 +41,12 @@ import {
   changedSettings,
   checkJob,
   newJobsIn,
+  type PrepareOptions,
   type QueueJobOptions,
   type QueueOptions,
   type QueueTarget,
   type QueueWorkerOptions,
+  queueJobRequest,
 } from './queue-options.js'
 import type { QueueWorker } from './queue-worker.js'
 
@@ -162,6 +165,18 @@ export class Queue<Value = unknown, Result = unknown, Input = Value, Returned = 
     const added = newJobsIn(jobs).map(({ value, options }) => transaction.add(this, value, options))
     if (added.length > 0) await transaction.commit()
     return added
+  }
+
+  /**
+   * Describes a job for `job.call`, which adds it. It checks the value and the options as {@link add} does.
+   *
+   * @throws GomqError INVALID_ARGUMENT
+   */
+  prepare(value: Input, options: PrepareOptions = {}): PreparedJob<Result> {
+    const target = this[internal.target]
+    queueJobRequest(target, options)
+    const job = { ...options, queue: this.name, value, '~settings': target.settings }
+    return awaitingCheck(job, checkJob(target, value, options))
   }
 
   /** Calls a function with arrays of up to `batch.size` jobs. See `client.worker`. */

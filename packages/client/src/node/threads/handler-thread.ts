@@ -230,13 +230,13 @@ function startThread(options: WorkerOptions): Worker {
 }
 
 /** Calls a method of the message for the thread. */
-function callMethod(message: GroupMessage, method: MessageMethod, argument: unknown): Promise<unknown> {
+function callMethod(message: GroupMessage, method: MessageMethod, argument: unknown): unknown {
   const attempt = message[internal.attempt]
   if (method === 'fail') {
     const { kind, delayMs, error } = argument as { kind: 'retry' | 'dead'; delayMs: number | null; error?: PlainError }
     return attempt.fail(kind, delayMs, error && errorFrom(error))
   }
-  if (method === 'handleRefusedSave') return Promise.resolve(attempt.handleRefusedSave())
+  if (method === 'handleRefusedSave') return attempt.handleRefusedSave()
   if (method === 'suspend') return attempt.suspend(...(argument as [never, never]))
   if (method === 'saveWith') return (message as QueueJob)[internal.saveWith](argument as never, true)
   if (method !== 'reply') return attempt[method](argument as never)

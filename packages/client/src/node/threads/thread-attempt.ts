@@ -13,6 +13,8 @@ import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { WatchedCall } from '../groups/watched-call.js'
 import type { ChildJob } from '../jobs/suspend-options.js'
 import * as internal from '../member-keys.js'
+import type { JobSteps } from '../steps/job-steps.js'
+import type { StepSuspension } from '../steps/step-waits.js'
 import { silent } from '../subscribing/silent.js'
 import { restoreBuffers } from '../typed/arriving-value.js'
 import { type MessageMethod, plainError, type WorkOrder, withOwnBuffer } from './thread-messages.js'
@@ -29,6 +31,7 @@ export class ThreadAttempt implements AttemptCalls {
   readonly traits: GroupTraits
   readonly resultBytesMax: number
   hasRefusedSave = false
+  steps: JobSteps | undefined
   readonly #message: AttemptedMessage
   readonly #main: MainThread
   readonly #controller = new AbortController()
@@ -85,7 +88,7 @@ export class ThreadAttempt implements AttemptCalls {
 
   suspend(terms: SuspensionTerms, children: readonly ChildJob[]): Promise<void> {
     const pass = async () => {
-      await this.#main.call('suspend', [terms, children.map((child) => ({ ...child, value: plainValue(child.value) }))])
+      await this.#main.call('suspend', [terms, children.map(plainChild)])
       this.#isSuspended = true
     }
     const call = WatchedCall.of(
@@ -142,6 +145,27 @@ export class ThreadAttempt implements AttemptCalls {
     return this.#main.call('childrenFrom', from)
   }
 
+  readSteps(): Promise<Uint8Array[]> {
+    return this.#main.call('readSteps')
+  }
+
+  beginStep(isAlone: boolean): Promise<void> {
+    return this.#main.call('beginStep', isAlone)
+  }
+
+  storeStep(record: Uint8Array): Promise<void> {
+    return this.#main.call('storeStep', record.slice())
+  }
+
+  decideToSuspend(): Promise<boolean> {
+    return this.#main.call('decideToSuspend')
+  }
+
+  async suspendAsDecided([terms, added]: StepSuspension): Promise<void> {
+    await this.#main.call('suspendAsDecided', [terms, added.map(plainChild)])
+    this.#isSuspended = true
+  }
+
   write(chunk: PackedResult): Promise<void> {
     return silent(this.#main.call('write', withOwnBuffer(chunk)))
   }
@@ -161,7 +185,7 @@ export class ThreadAttempt implements AttemptCalls {
   expectSave(): void {}
 }
 
-/** The value as it will be stored. A copy for another thread would lose its `toJSON`. */
-function plainValue(value: unknown): unknown {
-  return typeof value === 'object' ? unpackValue(packValue(value).slice()) : value
+/** With the value as it will be stored. A copy for another thread would lose its `toJSON`. */
+function plainChild(child: ChildJob): ChildJob {
+  return typeof child.value === 'object' ? { ...child, value: unpackValue(packValue(child.value).slice()) } : child
 }

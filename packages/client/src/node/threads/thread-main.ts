@@ -7,6 +7,7 @@ import { packedResultOf } from '../jobs/job-results.js'
 import { handlerThread } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
 import { messageClassOf, QueueJob } from '../queues/queue-job.js'
+import { afterSteps } from '../steps/after-steps.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { restoreBuffers } from '../typed/arriving-value.js'
 import { TypedGroupMessage } from '../typed/typed-message.js'
@@ -99,7 +100,10 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked, runnin
   handlerThread.running = running && { ...running, handlePromoted: () => send({ kind: 'promoted', id }) }
   Atomics.store(startedId, 0, id)
   try {
-    const result = await inTrace(traceHeaders, () => handler(given))
+    const result = await afterSteps(
+      [message],
+      inTrace(traceHeaders, () => handler(given)),
+    )
     await attempt.unheededCall
     const packed = withOwnBuffer(packedResultOf(message, result, attempt.resultBytesMax))
     try {

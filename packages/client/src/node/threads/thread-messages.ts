@@ -45,14 +45,19 @@ export type ToThread =
 /** Methods of a message that a handler in a thread may call. */
 export type MessageMethod =
   | 'ack'
+  | 'beginStep'
   | 'childrenFrom'
+  | 'decideToSuspend'
   | 'fail'
   | 'handleRefusedSave'
+  | 'readSteps'
   | 'requeue'
   | 'reply'
   | 'saveCheckpoint'
   | 'saveWith'
+  | 'storeStep'
   | 'suspend'
+  | 'suspendAsDecided'
   | 'write'
 
 /** Messages from the thread. */

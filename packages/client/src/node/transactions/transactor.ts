@@ -9,9 +9,9 @@ import type { HookedPublish } from '../hooks.js'
 import { followUps, lacksRoom } from '../jobs/follow-ups.js'
 import type { Job } from '../jobs/job.js'
 import { JobAdder } from '../jobs/job-adder.js'
+import { withJobId } from '../jobs/job-ids.js'
 import { childrenIn, type JobOptions, jobRequest } from '../jobs/job-options.js'
 import type { PendingAdds } from '../jobs/pending-adds.js'
-import type { ChildJob } from '../jobs/suspend-options.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
 import { refuse, warnOnce } from '../options/option-rules.js'
@@ -20,6 +20,7 @@ import type { TransactionContent } from '../publishing/transaction-batches.js'
 import type { Queue } from '../queues/queue.js'
 import { checkJob, type QueueJobOptions, type QueueTarget, queueJobRequest } from '../queues/queue-options.js'
 import type { SettingWarnings } from '../queues/setting-warnings.js'
+import type { PreparedJob } from '../steps/prepared-job.js'
 import { Message } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
 import { after } from '../timer.js'
@@ -115,13 +116,16 @@ export class Transactor {
   }
 
   /** See `GroupMessageOwner.commit`. */
-  suspend(message: TransactedMessage, children: readonly ChildJob[]): Promise<unknown> {
+  suspend(message: TransactedMessage, children: readonly PreparedJob[]): Promise<unknown> {
     if (children.length === 0)
       return this.#transact({ batches: [], ids: undefined, jobs: undefined }, [message], undefined)
     const suspension = { ...message.suspension!, after: [...message.suspension!.after] }
     const tx = this.#transaction((content) => this.#commit(content, [{ ...message, suspension }]))
-    for (const { queue, value, ...options } of children)
-      suspension.after.push(tx.add(this.#port.queue(queue), value, options).id)
+    for (const { queue: name, value, '~settings': settings = null, '~id': id, ...options } of children) {
+      const queue = this.#port.queue(name)
+      queue[internal.target] = { ...queue[internal.target], settings }
+      suspension.after.push(tx.add(queue, value, id === undefined ? options : withJobId(options, id)).id)
+    }
     // Refuses too many children.
     childrenIn(suspension.after, undefined)
     return tx.commit()

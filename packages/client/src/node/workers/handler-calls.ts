@@ -4,6 +4,7 @@ import type { GroupMessage } from '../groups/group-message.js'
 import { afterOwnTime } from '../groups/job-saves.js'
 import * as internal from '../member-keys.js'
 import { warnOnce } from '../options/option-rules.js'
+import { afterSteps } from '../steps/after-steps.js'
 
 /** Milliseconds that a handler has to end after its time limit, unless ten times that limit is less. */
 const OVERTIME_MS = 5_000
@@ -93,7 +94,7 @@ export class HandlerCalls<T> {
     const abandoned = new Promise<never>((_, reject) => (call = this.watch(work, reject)))
     const stop = startLimit(work, timeoutMs, this.#hasThreads, (error) => this.#abort(call, error))
     try {
-      const result = await Promise.race([this.#handler(work), abandoned])
+      const result = await Promise.race([afterSteps([work].flat(), this.#handler(work)), abandoned])
       const lateness = stop()
       if (lateness !== undefined) throw lateness
       return result
@@ -123,6 +124,7 @@ export class HandlerCalls<T> {
         `a handler of ${JSON.stringify(queueOf(group) ?? group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,
       )
     this.end(call)
+    for (const message of [call.work!].flat()) message[internal.attempt].steps?.abandon()
     call.abort(error)
   }
 }

@@ -2,6 +2,7 @@ import type { GomqError } from '@gomq/protocol'
 import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'
 import { warnOnce } from '../options/option-rules.js'
+import { afterSteps } from '../steps/after-steps.js'
 import { packedInThread, UnusableHandler } from '../threads/handler-thread.js'
 import { asError } from '../thrown-value.js'
 import { atMost } from '../timer.js'
@@ -61,14 +62,22 @@ export class MessageLoop<T> {
         const attempt = message[internal.attempt]
         running.slots[loop] = message
         // Keeps the message while the handler runs. A process that stops responding still loses it.
-        attempt.handleStarted(closing.handleCheckpoint)
+        attempt.handleStarted(closing)
         outcomes.emitIfLost(message)
         runner.calls.renew(call, message)
         this.#parts.announce(message)
         try {
-          const result = await (hooks === undefined
-            ? runner.run(message)
-            : hooks.handle([message], async () => runner.run(message)))
+          const handled =
+            hooks === undefined
+              ? runner.run(message)
+              : hooks.handle([message], async () => afterSteps([message], runner.run(message)))
+          let result: unknown
+          try {
+            result = await handled
+          } catch (error) {
+            if (attempt.steps === undefined) throw error
+          }
+          if (attempt.steps !== undefined) result = await attempt.steps.end(handled)
           if (attempt.unheededCall !== undefined) await attempt.unheededCall
           const writes = attempt.pendingWrites(false)
           if (writes !== undefined) await writes

@@ -108,11 +108,12 @@ export class WorkerClosing<T> {
   }
 
   /**
-   * A closing worker stops a job at its checkpoint, where no step repeats. The job goes back only when its handler has
-   * ended, because a handler that misses the error would run beside the next one.
+   * A closing worker stops a job at its checkpoint or before its next step, where no work repeats. The job goes back
+   * only when its handler has ended, because a handler that misses the error would run beside the next one.
+   * @param isIdle  false: other steps still run, and should end and be stored
    * @throws GomqError ABORTED
    */
-  readonly handleCheckpoint = (job: GroupMessage<T>): void => {
+  handleCheckpoint(job: GroupMessage<T>, isIdle: boolean): void {
     if (!this.#hasStarted || job.isSettled || runsOnce(job)) return
     const attempt = job[internal.attempt]
     // An attempt that has passed its time limit must fail.
@@ -120,8 +121,8 @@ export class WorkerClosing<T> {
     const error = new GomqError('ABORTED', STOPPED_AT_CHECKPOINT)
     attempt.stop.isAtCheckpoint = true
     attempt.stop.handsOver = true
-    attempt.stop.ask(error)
-    attempt.abort(error, true)
+    attempt.takeOver(STOPPED_AT_CHECKPOINT)
+    if (isIdle) attempt.stop.ask(error)
     throw error
   }
 

@@ -1,6 +1,7 @@
 import {
   type BatchIds,
   type BatchJobs,
+  bytesOfWaitingSteps,
   GomqError,
   isBulk,
   type JobColumns,
@@ -62,6 +63,7 @@ export function refusalOfSize(
     sumOf(jobs, bytesOfJobs) +
     sumOf(results, resultBytes) +
     sumOf(suspensions, ({ after, checkpoint }) => (after.length + 1) * CHILD_BYTES_MAX + (checkpoint?.length ?? 0)) +
+    sumOf(suspensions, ({ steps }) => bytesOfWaitingSteps(steps)) +
     done.length * NAME_BYTES_MAX
   const bytesMax = bulkBytesMax ?? limits.frameBytesMax
   if (jobCount > TRANSACTION_JOBS_MAX || (jobCount > 0 && bytes > bytesMax))

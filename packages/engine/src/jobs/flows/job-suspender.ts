@@ -6,6 +6,7 @@ import type { PreparedSuspension } from '../../job-table/job-port.js'
 import { checkCheckpointSize } from '../../job-table/job-results.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { isOpen } from '../../state/jobs/job.js'
+import { NO_WRITER } from '../../state/jobs/job-outputs.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { extraBytesOfJob } from '../../state/jobs/job-usage.js'
@@ -16,6 +17,7 @@ import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import { noLongerKept } from '../operating/job-refusals.js'
 import { isLeaving } from './flow-ending.js'
 import { type JobRef, WaitGraph } from './wait-graph.js'
+import { checkWaitingSteps, keptChildrenOf, recordsOfSteps, withSteps } from './waiting-steps.js'
 
 /** A job goes to the back from its third poll on, as it does from its third postponement on. */
 const POLLS_TO_BACK = 3
@@ -84,6 +86,7 @@ export class JobSuspender {
   prepare(principal: Principal, all: readonly SuspendedMessage[], added: CheckedJobs = new Map()): PreparedSuspension {
     const byRowId = new Map(all.map((each) => [this.#checkedJobOf(each).rowId, each]))
     for (const { after } of all) this.#parts.enqueuer.checkChildren(principal, after, added)
+    for (const [rowId, terms] of byRowId) checkWaitingSteps(this.#context, rowId, terms)
     const keptLocks = new Map([...byRowId].map(([rowId, terms]) => [rowId, this.#locksToKeep(rowId, terms)]))
     this.#checkCycles(
       byRowId,
@@ -91,7 +94,7 @@ export class JobSuspender {
       [...byRowId.keys()].filter((rowId) => keptLocks.get(rowId)),
     )
     // If the request adds jobs, their check has just shown that the table has capacity.
-    if (added.size === 0) for (const [rowId, { after }] of byRowId) this.#reserveMemory(rowId, after.length)
+    if (added.size === 0) for (const [rowId, terms] of byRowId) this.#reserveMemory(rowId, terms)
     return () => {
       const running = [...byRowId.keys()].map((rowId) => this.#context.jobs.get(rowId)!)
       const records = [...byRowId].flatMap(([rowId, terms]) => this.#suspend(rowId, terms, added, keptLocks.get(rowId)))
@@ -184,7 +187,8 @@ export class JobSuspender {
   }
 
   /** Reserves what the new list of children needs beyond the former list. Throws if the table of jobs is full. */
-  #reserveMemory(rowId: number, childCount: number): void {
+  #reserveMemory(rowId: number, terms: SuspensionTerms): void {
+    const childCount = keptChildrenOf(this.#context, rowId, terms).length + terms.after.length
     const { attributes, wait, offset } = this.#context.jobs.get(rowId)!
     const extraBytes = extraBytesOfJob(null, childCount) - extraBytesOfJob(null, wait?.after.length ?? 0)
     const byGroup = new Map([[attributes.group, { count: 0, extraBytes }]])
@@ -197,7 +201,10 @@ export class JobSuspender {
     const { jobs, queue, delivery } = this.#context
     const job = jobs.get(rowId)!
     const { offset, attributes } = job
-    const wait = this.#waitOf(terms, added)
+    const own = this.#waitOf(terms, added)
+    const wait = withSteps(this.#context, rowId, terms, own)
+    const steps = recordsOfSteps(this.#context, terms, own.after)
+    if (steps.length > 0) jobs.outputs.append(job, NO_WRITER, steps, true)
     const hasChildren = wait.after.length > 0
     jobs.step(job, { type: 'suspend', wait })
     // The children of an earlier suspension need not be kept for this job any more.
@@ -206,23 +213,27 @@ export class JobSuspender {
     else jobs.step(jobs.get(rowId)!, { type: 'unblock' })
     const exclusion = this.#keepLocks(job, keptLocks, wait.suspendedAt)
     const polls = this.#waitsOnlyForTime(wait.after) ? (jobs.stored.suspensions.polls.get(rowId) ?? 0) + 1 : 0
-    const resumesAt = polls < POLLS_TO_BACK && jobs.parents.waits(jobs.get(rowId)!) ? offset : undefined
+    const resumesAt =
+      wait.dueMs === 0 && polls < POLLS_TO_BACK && jobs.parents.waits(jobs.get(rowId)!) ? offset : undefined
     // The checkpoint is not among the records below. It joins the results, which the log stores together with them.
     if (terms.checkpoint !== null)
       jobs.results.add(job, { offset, value: terms.checkpoint, code: null, error: null }, 'checkpoint')
+    // Tells the log which of the job's messages it must keep.
+    const updated = {
+      kind: 'jobUpdated',
+      rowId,
+      topic: attributes.topic,
+      copies: this.#copiesOf(job),
+      placedAt: queue.logEndOffset,
+      dueMs: wait.dueMs,
+    } as const
     return [
-      // The job waits as a delayed message: until its children release it, or not at all.
-      { kind: 'delays', due: [rowId, rowId + 1, hasChildren ? BLOCKED_DUE_MS : delivery.nowMs] },
-      // Tells the log which of the job's messages it must keep.
-      {
-        kind: 'jobUpdated',
-        rowId,
-        topic: attributes.topic,
-        copies: this.#copiesOf(job),
-        placedAt: queue.logEndOffset,
-        dueMs: 0,
-      },
+      // The job waits as a delayed message: until its children release it, or only for its sleep.
+      { kind: 'delays', due: [rowId, rowId + 1, hasChildren ? BLOCKED_DUE_MS : Math.max(delivery.nowMs, wait.dueMs)] },
+      updated,
       { kind: 'jobSuspended', rowId, wait, last: { resumesAt, exclusion } },
+      // Only this kind of record stores the time of a wait.
+      ...(wait.dueMs > 0 ? [updated] : []),
       ...(polls > 0 ? [{ kind: 'jobPolled', rowId, count: polls } as const] : []),
     ]
   }

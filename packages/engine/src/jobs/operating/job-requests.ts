@@ -1,5 +1,6 @@
 import {
   errorPacketOf,
+  FEATURE_LEVEL_STEPS,
   GomqError,
   JOB_PROGRESS_BYTES_MAX,
   JOB_STATES,
@@ -18,6 +19,7 @@ import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { Connection } from '../../connections/connection.js'
 import { runFenced } from '../../connections/fenced-request.js'
 import type { EngineContext } from '../../context/engine-context.js'
+import { allowsFeatureLevel } from '../../context/feature-gate.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { READ_BYTES_MAX } from '../../limits.js'
 import { isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
@@ -26,6 +28,8 @@ import { endingDescendants, flowEnding } from '../flows/flow-ending.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import type { OpenReads } from '../output/open-reads.js'
+import type { OutputReads } from '../output/output-reads.js'
+import { needLevelOfSteps } from '../output/step-limits.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { JobEffect } from './job-effect.js'
 import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
@@ -47,6 +51,8 @@ export interface JobRequestParts {
   readonly sweep: Pick<JobSweeper, 'whenSwept'>
   /** @internal */
   readonly openReads: OpenReads
+  /** @internal */
+  readonly outputReads: OutputReads
 }
 
 /**
@@ -84,7 +90,13 @@ export class JobRequests {
         if (found instanceof GomqError) send(connection.id, answerOf(found))
         else send(connection.id, 'chunks' in found ? answerOf([], found) : answerOf([found]))
       })
-    else this.ask(principal, { ...packet, action }, nowMs, (jobs) => send(connection.id, answerOf(jobs)))
+    else if (action === 'steps') {
+      // A worker reads first, so it learns before it runs a step that the result could not be stored.
+      if (!allowsFeatureLevel(this.#context, FEATURE_LEVEL_STEPS)) needLevelOfSteps(this.#context)
+      this.#parts.outputReads.readSteps(principal, packet, (page) =>
+        send(connection.id, page instanceof GomqError ? answerOf(page) : answerOf([], page)),
+      )
+    } else this.ask(principal, { ...packet, action }, nowMs, (jobs) => send(connection.id, answerOf(jobs)))
   }
 
   /** Handles PROGRESS. It is ignored unless the member works on the job. @throws GomqError PROTOCOL_ERROR */

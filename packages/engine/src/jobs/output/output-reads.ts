@@ -85,6 +85,26 @@ export class OutputReads {
     this.#waiters.add(waiter, request.waitMs, delivery.nowMs)
   }
 
+  /**
+   * Reads the records of a job's named steps behind the cursor `seen`.
+   * @param then  called once. An empty page is the last
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT
+   */
+  readSteps(
+    principal: Principal,
+    request: Omit<OutputRequest, 'waitMs'>,
+    then: (page: OutputPage | GomqError) => void,
+  ): void {
+    const { jobs, state } = this.#context
+    const job = findJob(jobs, principal, request)
+    checkSeesJob(principal, job.attributes)
+    if (state.isErased(job)) throw noLongerKept()
+    this.#load(
+      state.jobs.outputs.after(job.rowId, offsetOfCursor(request.seen), OUTPUT_CHUNKS_MAX, READ_BYTES_MAX, true),
+      then,
+    )
+  }
+
   /** Ends an open request without an answer, unless its page is being read. */
   withdraw(open: OpenRead): void {
     open.isWithdrawn = true
@@ -108,7 +128,7 @@ export class OutputReads {
   }
 
   /** The page ends before the first chunk that was not read. */
-  #load({ isReset, offsets }: Omit<OutputPage, 'chunks'>, then: Then): void {
+  #load({ isReset, offsets }: Omit<OutputPage, 'chunks'>, then: (page: OutputPage | GomqError) => void): void {
     const { jobs, state } = this.#context
     const answer = (chunks: Uint8Array[]) => then({ isReset, offsets: offsets.slice(0, chunks.length), chunks })
     const recent = whileFound(offsets, (offset) => jobs.outputs.recent.get(offset))
@@ -119,7 +139,9 @@ export class OutputReads {
       if (found instanceof GomqError) return then(found)
       // A chunk that was discarded during the read is no loss: the reader asks again.
       if (found === null && state.jobs.outputs.pinned.has(first))
-        return then(new GomqError('OFFSET_OUT_OF_RANGE', 'a part of the output of the job is no longer in the log'))
+        return then(
+          new GomqError('OFFSET_OUT_OF_RANGE', 'a part of the output or the steps of the job is no longer in the log'),
+        )
       answer(whileFound(offsets, (offset) => decodedAt(offset, find, ({ value }) => value)))
     })
   }

@@ -1,7 +1,7 @@
 import { isOfQueue } from '@gomq/protocol'
 import { resultOffsetOf } from '../jobs/job.js'
 import { JOB_CHECKPOINT_TYPE } from '../jobs/job-checkpoints.js'
-import { JOB_OUTPUT_TYPE, readOutputPart } from '../jobs/job-outputs.js'
+import { JOB_OUTPUT_TYPE, JOB_STEPS_KIND, readOutputPart } from '../jobs/job-outputs.js'
 import { JOB_FAILURES_TYPE, JOB_LINES_TYPE } from '../jobs/job-records.js'
 import { JOB_UPDATES_TYPE, readUpdated } from '../jobs/job-updates.js'
 import { MESSAGE_KEYS_TYPE } from '../jobs/message-keys.js'
@@ -15,7 +15,7 @@ export interface SnapshotJob {
   readonly offset: number
   readonly topic: string
   readonly resultOffset: number | undefined
-  /** Of its failed attempts, its lines, its checkpoint, its output, and the copies that updates have left. */
+  /** Of its failed attempts, its lines, its checkpoint, output and steps, and the copies that updates have left. */
   readonly extraOffsets: readonly number[]
   /** Whether the key of its message has one of the wanted hashes. */
   readonly hasKey: boolean
@@ -33,7 +33,8 @@ export function* jobsInSnapshot(entries: readonly Uint8Array[], hashes: readonly
     for (const type of [JOB_FAILURES_TYPE, JOB_LINES_TYPE])
       for (const rows of rowsOf(entry, type)) add(rows.number(), rows.numbers())
     for (const rows of rowsOf(entry, JOB_CHECKPOINT_TYPE)) add(rows.number(), [rows.number()])
-    for (const { rowId, offsets } of Array.from(rowsOf(entry, JOB_OUTPUT_TYPE), readOutputPart)) add(rowId, offsets)
+    for (const kind of [JOB_OUTPUT_TYPE, JOB_STEPS_KIND])
+      for (const { rowId, offsets } of Array.from(rowsOf(entry, kind), readOutputPart)) add(rowId, offsets)
     for (const [rowId, { copies }] of Array.from(rowsOf(entry, JOB_UPDATES_TYPE), readUpdated)) add(rowId, copies)
     for (const rows of hashes.length === 0 ? [] : rowsOf(entry, MESSAGE_KEYS_TYPE))
       hasKeyByJob.set(rows.number(), hashes.includes(rows.number()))

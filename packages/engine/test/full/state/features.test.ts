@@ -122,6 +122,7 @@ const LOG: readonly Uint8Array[] = [
   control(sample('transientFloor')),
   control(sample('origin')),
   control(sample('appliedFile'), { ...sample('appliedFile'), user: null }),
+  control({ kind: 'jobsOutput', changes: [{ ...sample('jobsOutput').changes[0]!, from: 965, isSteps: true }] }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

@@ -146,6 +146,7 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     getJob: unknownJob(ofJob, 'result'),
     getJobChildren: unknownJob(ofJob, 'children'),
     getJobChunks: unknownJob(ofJob, 'output'),
+    getJobSteps: unknownJob(ofJob, 'steps'),
     writeJobOutput: {
       input: { ...byId(99), receipt: 'a', sequence: 0, chunks: [1] },
       outcomes: [JOB, JOB, JOB],
@@ -353,6 +354,7 @@ function twinsOf(made: Scene): Twin[] {
     status: [['getJob', named, ofJob('status', named)]],
     result: [['getJob', byId(1), ofJob('result', byId(1))]],
     output: [['getJobChunks', byId(1), ofJob('output', byId(1))]],
+    steps: [['getJobSteps', byId(1), ofJob('steps', byId(1))]],
     children: [['getJobChildren', byId(1), ofJob('children', byId(1))]],
     cancel: [
       ['cancelJob', named, ofJob('cancel', named)],
@@ -431,6 +433,7 @@ function gistOf(answer: Record<string, unknown>, name: OperationName): unknown {
   if (name === 'countJobs') return counts ?? Object.values(answer)
   if (name === 'cancelJob') return answer['isCancelled']
   if (name === 'getJob') return ((jobs as { job?: object }[] | undefined) ?? [answer]).map(entryOf)
+  if (name === 'getJobSteps') return Object(answer['steps'] ?? Object(answer['output']).chunks).length
   if (name === 'getJobChunks') return Object(answer['job'] ?? Object(jobs)[0]).state
   if (OPERATIONS[name].method === 'GET')
     return ((items ?? children ?? messages ?? tenants ?? schedules ?? jobs) as object[]).map(entryOf)

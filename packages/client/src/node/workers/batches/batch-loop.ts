@@ -70,12 +70,13 @@ export class BatchLoop<T> {
     // Start those that this worker still has.
     const started = taken.filter((message) => !message.isSettled && message[internal.attempt].lostBy === undefined)
     const steps = new BatchSteps(performance.now())
-    const onCheckpoint = (job: GroupMessage<T>): void => {
+    const handleCheckpoint = (job: GroupMessage<T>, isIdle: boolean): void => {
       steps.handleSaved(job, performance.now())
       // The error would end the call for all its jobs.
-      if (closing.hasStarted && !started.some(runsOnce)) closing.handleCheckpoint(job)
+      if (closing.hasStarted && !started.some(runsOnce)) closing.handleCheckpoint(job, isIdle)
     }
-    for (const message of started) putInSlot(message)[internal.attempt].handleStarted(onCheckpoint)
+    const handler = { isBatch: true, handleCheckpoint } as const
+    for (const message of started) putInSlot(message)[internal.attempt].handleStarted(handler)
     for (const message of started) announce(message)
 
     // Call the handler. If it throws, call it with smaller parts to find the bad messages.

@@ -1,0 +1,44 @@
+import type { StepInfo } from '@gomq/api'
+import { type OutputPage, type Step, stepsIn } from '@gomq/protocol'
+import { packedJson } from '@gomq/protocol/node'
+import type { Broker } from '../../../broker.js'
+import { commandAnswer } from '../command-answer.js'
+import type { Caller, Handlers } from '../handler.js'
+import { addressOf } from './job-address.js'
+
+/** The operations on the named steps of jobs. The engine checks who may read them. */
+export function stepHandlers(broker: Broker): Pick<Handlers, 'getJobSteps'> {
+  return {
+    getJobSteps: async (choice, caller) => ({ steps: (await readSteps(broker, choice, caller)).map(stepJson) }),
+  }
+}
+
+async function readSteps(broker: Broker, choice: Parameters<typeof addressOf>[0], caller: Caller): Promise<Step[]> {
+  let records: Uint8Array[] = []
+  for (let seen: string | null = null; ;) {
+    const page: OutputPage = await broker.whileServing(
+      commandAnswer<OutputPage>(broker, ({ outputReads }, _, then) =>
+        outputReads.readSteps(caller.requester, { ...addressOf(choice), seen }, then),
+      ),
+    )
+    if (page.isReset) records = []
+    if (page.chunks.length === 0) return [...stepsIn(records).values()]
+    caller.hold(page.chunks.reduce((bytes, chunk) => bytes + chunk.byteLength, 0))
+    records.push(...page.chunks)
+    seen = `${page.offsets.at(-1)}`
+  }
+}
+
+function stepJson({ name, kind, startedMs, durationMs, results: [result], children, failure }: Step): StepInfo {
+  const { code = null, error = null } = failure ?? result ?? {}
+  return {
+    name,
+    kind,
+    startedAt: startedMs,
+    durationMs,
+    result: packedJson(result?.value ?? null),
+    error,
+    code,
+    children,
+  }
+}

@@ -1,0 +1,103 @@
+import {
+  type ErrorCode,
+  encodeStep,
+  type FailedChild,
+  GomqError,
+  type ListedJob,
+  type PackedResult,
+  type Step,
+  shown,
+  stepsIn,
+} from '@gomq/protocol'
+import { failureOf, unpacked } from '../jobs/job-results.js'
+
+/** Where a run finds the steps of its job, and stores further ones. */
+export interface StepStore {
+  /** The records of all steps. */
+  readSteps(): Promise<Uint8Array[]>
+  /** The job's children from an index on; none after the last. */
+  childrenFrom(from: number): Promise<readonly (ListedJob | null)[]>
+  /** Resolves when the record is stored. */
+  storeStep(record: Uint8Array): Promise<void>
+}
+
+/** The steps that earlier runs of a job have stored, with the ends of the children that they have called. */
+export class StoredSteps {
+  readonly byName: ReadonlyMap<string, Step>
+  readonly #children: ReadonlyMap<string, ListedJob>
+
+  private constructor(byName: ReadonlyMap<string, Step>, children: ReadonlyMap<string, ListedJob>) {
+    this.byName = byName
+    this.#children = children
+  }
+
+  /**
+   * Also stores the failures of calls. So a handler that has compensated for one takes the same branch in each run,
+   * whatever an operator does with the child.
+   */
+  static async read(store: StepStore): Promise<StoredSteps> {
+    const steps = stepsIn(await store.readSteps())
+    const calls = [...steps.values()].filter(({ children, failure }) => children.length > 0 && failure === null)
+    const children = calls.length === 0 ? new Map<string, ListedJob>() : await childrenIn(store)
+    const failed = calls.flatMap((call) => {
+      const child = call.children.map((id) => children.get(id)).find((each) => each && each.state !== 'done')
+      return child === undefined ? [] : { ...call, failure: failedChildOf(child) }
+    })
+    await Promise.all(failed.map((call) => store.storeStep(encodeStep(call))))
+    for (const call of failed) steps.set(call.name, call)
+    return new StoredSteps(steps, children)
+  }
+
+  get resultBytes(): number {
+    const results = this.byName.values().flatMap((step) => step.results)
+    return results.reduce((sum, { value }) => sum + (value?.byteLength ?? 0), 0)
+  }
+
+  /** The results of a step that has not failed; undefined: the job has lost one of its children. */
+  resultsOf({ children, results }: Step): readonly PackedResult[] | undefined {
+    if (children.length === 0) return results
+    const found = children.flatMap((id) => this.#children.get(id) ?? [])
+    if (found.length < children.length) return undefined
+    return found.map(({ result, code, error }) => ({ value: result, code, error }))
+  }
+}
+
+/**
+ * What a handler gets for a stored result. For one that could not be stored, that is an object which throws when it is
+ * used, because most such results are never read.
+ * @param onUsed  gets the error before it is thrown
+ */
+export function valueOfStep(name: string, result: PackedResult, onUsed: (error: GomqError) => void): unknown {
+  if (result.code === null) return unpacked(result.value)
+  const message = `the step ${shown(name)} is done, but has no result: ${result.error}`
+  const refuse = () => {
+    const error = new GomqError(result.code as ErrorCode, message, { retriable: false })
+    onUsed(error)
+    throw error
+  }
+  // A promise asks for `then` before it resolves. `console.log` shows the target.
+  const get = (_: object, key: PropertyKey) => (key === 'then' ? undefined : refuse())
+  return new Proxy({ message }, { get, set: refuse, has: refuse, ownKeys: refuse, getPrototypeOf: refuse })
+}
+
+/** What a failed call throws. */
+export function errorOfCall(name: string, child: FailedChild): GomqError {
+  const { code, message, cause } = failureOf(child, child.group)
+  return new GomqError(code, `the call ${shown(name)} has failed: ${message}`, cause === undefined ? {} : { cause })
+}
+
+async function childrenIn(store: StepStore): Promise<Map<string, ListedJob>> {
+  const children = new Map<string, ListedJob>()
+  for (let index = 0; ;) {
+    const page = await store.childrenFrom(index)
+    if (page.length === 0) return children
+    index += page.length
+    // A child that is erased or hidden has no id.
+    for (const child of page) if (child?.id) children.set(child.id, child)
+  }
+}
+
+/** A dead child that an operator has just retried still counts as dead. */
+function failedChildOf({ id, group, state, code, error }: ListedJob): FailedChild {
+  return { id, group, state: state === 'cancelled' ? state : 'dead', code, error }
+}
