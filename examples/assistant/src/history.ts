@@ -3,27 +3,23 @@ import { mkdirSync } from 'node:fs'
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ModelMessage, ToolResultPart } from 'ai'
+import type { ToolCall } from './tools.js'
 
 /** A question, and all that the model and the tools have done for it. */
 export interface Turn {
   /** The id of the turn's job. */
   readonly id: string
   readonly question: string
-  readonly steps: Step[]
+  readonly replies: Reply[]
 }
 
 /** One reply of the model. */
-export interface Step {
+export interface Reply {
   readonly text: string
   readonly messages: ModelMessage[]
-  /** Its tool calls, by the id of the job that runs each. */
-  readonly calls: Record<string, Call>
-}
-
-interface Call {
-  readonly toolCallId: string
-  readonly toolName: string
-  result?: string
+  readonly calls: ToolCall[]
+  /** Of the calls that have finished. */
+  readonly results: string[]
 }
 
 /** The conversations, with a file for each user. Replace it with a table in your database, with a row for each turn. */
@@ -65,16 +61,16 @@ export class History {
 }
 
 /** A turn as the model reads it. */
-export function messagesOf({ question, steps }: Turn): ModelMessage[] {
+export function messagesOf({ question, replies }: Turn): ModelMessage[] {
   const messages: ModelMessage[] = [{ role: 'user', content: question }]
-  for (const step of steps) {
-    messages.push(...step.messages)
-    for (const call of Object.values(step.calls)) messages.push({ role: 'tool', content: [resultOf(call)] })
+  for (const { messages: own, calls, results } of replies) {
+    messages.push(...own)
+    for (const [i, call] of calls.entries()) messages.push({ role: 'tool', content: [resultOf(call, results[i])] })
   }
   return messages
 }
 
 /** A cancelled turn leaves calls without a result. `streamText` would refuse those in every later turn. */
-function resultOf({ toolCallId, toolName, result = 'The outcome is unknown.' }: Call): ToolResultPart {
+function resultOf({ toolCallId, toolName }: ToolCall, result = 'The outcome is unknown.'): ToolResultPart {
   return { type: 'tool-result', toolCallId, toolName, output: { type: 'text', value: result } }
 }

@@ -6,7 +6,6 @@ import { startBroker } from 'gomq/broker'
 import { History } from './history.js'
 import { queuesOf } from './queues.js'
 import { createChatServer } from './server.js'
-import { runTool } from './tools.js'
 import { runTurn, type TurnJob } from './turn.js'
 
 const { GOMQ_URL, PORT = '3000', DATA_DIR = 'assistant-data' } = process.env
@@ -14,13 +13,12 @@ const { GOMQ_URL, PORT = '3000', DATA_DIR = 'assistant-data' } = process.env
 const broker = GOMQ_URL === undefined ? await startBroker({ dataDir: join(DATA_DIR, 'broker') }) : undefined
 const mq = await connect(GOMQ_URL ?? broker!.url)
 const queues = queuesOf(mq)
-const services = { mq, queues, history: new History(join(DATA_DIR, 'history')) }
+const services = { queues, history: new History(join(DATA_DIR, 'history')) }
 
 const server = createChatServer(services)
 await once(server.listen(Number(PORT), '127.0.0.1'), 'listening')
 const workers = [
   queues.turns.work((job: TurnJob) => runTurn(job, services), { concurrency: 100, timeoutMs: 300_000 }),
-  queues.toolCalls.work(runTool, { concurrency: 10 }),
   queues.approvals.work(() => 'timed out'),
 ]
 console.log(`The assistant is at http://127.0.0.1:${(server.address() as AddressInfo).port}`)

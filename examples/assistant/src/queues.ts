@@ -1,5 +1,5 @@
 import type { GomqClient, Queue } from 'gomq'
-import type { Decision, ToolCall } from './tools.js'
+import type { Decision } from './tools.js'
 
 /** A message of a user. Each user has one conversation. */
 export interface Question {
@@ -17,7 +17,6 @@ export type Chunk =
 export interface Queues {
   /** Each job answers one question. */
   readonly turns: Queue<Question, void>
-  readonly toolCalls: Queue<ToolCall, string>
   /** Each job is delayed until the user completes it. Its handler is the timeout. */
   readonly approvals: Queue<{ readonly user: string }, Decision>
 }
@@ -32,7 +31,6 @@ export function queuesOf(mq: GomqClient): Queues {
       rate: { count: 180_000, perMs: 60_000, burst: 90_000, costPerJob: 100 },
       tenants: { rate: { count: 1_000_000, perMs: 86_400_000, burst: 1_000_000, costPerJob: 100 } },
     }),
-    toolCalls: mq.queue('assistant/tool-calls', settings),
     approvals: mq.queue('assistant/approvals', settings),
   }
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { GomqError, type Job } from 'gomq'
-import type { Step } from './history.js'
+import type { Reply } from './history.js'
 import type { Chunk } from './queues.js'
 import type { Services } from './turn.js'
 
@@ -116,11 +116,13 @@ async function conversationOf(user: string, { queues, history }: Services): Prom
   const states = ['queued', 'inWork', 'blocked', 'delayed', 'retrying'] as const
   for await (const { id, value } of queues.turns.jobs({ tenant: user, states })) open.push({ id, question: value.text })
   const finished = (await history.read(user)).filter((turn) => !open.some(({ id }) => id === turn.id))
-  return [...finished.map(({ id, question, steps }) => ({ id, question, chunks: steps.flatMap(chunksOf) })), ...open]
+  return [
+    ...finished.map(({ id, question, replies }) => ({ id, question, chunks: replies.flatMap(chunksOf) })),
+    ...open,
+  ]
 }
 
-function chunksOf({ text, calls }: Step): Chunk[] {
-  const results = Object.values(calls).flatMap(({ result }) => result ?? [])
+function chunksOf({ text, results }: Reply): Chunk[] {
   return [{ type: 'text', text }, ...results.map((text): Chunk => ({ type: 'result', text }))]
 }
 

@@ -1,10 +1,9 @@
 import { type StaticToolCall, tool } from 'ai'
-import type { QueueJob } from 'gomq'
 import { z } from 'zod'
 
 const inputSchema = z.object({ order: z.number().int() })
 
-/** What the model may call. No tool has `execute`, which would run inside the turn and again with each retry. */
+/** What the model may call. No tool has `execute`, which would run again whenever a reply is retried. */
 export const tools = {
   findOrder: tool({ description: 'Tells where an order is.', inputSchema }),
   refund: tool({ description: 'Pays the price of an order back.', inputSchema }),
@@ -20,24 +19,14 @@ export function approvalTextOf({ toolName, input }: ToolCall): string | undefine
   return toolName === 'refund' ? `Refund order ${input.order}?` : undefined
 }
 
-/** The handler of a tool call. The model gets its result. */
-export async function runTool(job: QueueJob<ToolCall>): Promise<string> {
-  const call = job.value
-  if (approvalTextOf(call) !== undefined && !(await isApproved(job))) return 'The user did not approve.'
-
-  const { order } = call.input
-  switch (call.toolName) {
+/** Returns what the model reads. @param idempotencyKey  the same if a crash repeats the call */
+export async function runTool({ toolName, input: { order } }: ToolCall, idempotencyKey: string): Promise<string> {
+  switch (toolName) {
     case 'findOrder':
       return `Order ${order} is on its way.`
     case 'refund':
-      // Call your payment service here. A crash can repeat this job too, so pass `job.id` as the idempotency key.
-      console.log(`refunded order ${order}`)
+      // Call your payment service here.
+      console.log(`refunded order ${order} with the key ${idempotencyKey}`)
       return `Order ${order} is refunded.`
   }
-}
-
-/** The approval is the only child of a tool call. */
-async function isApproved(job: QueueJob<ToolCall>): Promise<boolean> {
-  for await (const { result } of job.results<Decision>()) return result === 'approved'
-  return false
 }

@@ -1,24 +1,19 @@
 import { type ModelMessage, streamText } from 'ai'
-import type { GomqClient, QueueJob } from 'gomq'
-import { type History, messagesOf, type Step, type Turn } from './history.js'
+import type { QueueJob } from 'gomq'
+import { type History, messagesOf, type Reply, type Turn } from './history.js'
 import { model } from './model.js'
 import { isRateLimit, retryAfterMsOf, TokenMeter } from './provider.js'
 import type { Chunk, Question, Queues } from './queues.js'
-import { approvalTextOf, type ToolCall, tools } from './tools.js'
+import { approvalTextOf, runTool, type ToolCall, tools } from './tools.js'
 
-const STEPS_MAX = 10
+const REPLIES_MAX = 10
 /** A request that is refused every time must not pause all users for ever. */
 const POSTPONEMENTS_MAX = 12
 const APPROVAL_TIMEOUT_MS = 86_400_000
 
-/**
- * The checkpoint is only the number of finished steps. A conversation soon outgrows the 64 KiB of a checkpoint, so its
- * messages are in the {@link History}.
- */
-export type TurnJob = QueueJob<Question, number, Chunk>
+export type TurnJob = QueueJob<Question, unknown, Chunk>
 
 export interface Services {
-  readonly mq: GomqClient
   readonly queues: Queues
   readonly history: History
 }
@@ -26,7 +21,7 @@ export interface Services {
 /** The handler of a turn. At a 429 it pauses the queue, because all users share the provider's limit. */
 export async function runTurn(job: TurnJob, services: Services): Promise<void> {
   try {
-    await runStep(job, services)
+    await answer(job, services)
   } catch (error) {
     if (!isRateLimit(error)) throw error
     if (job.postponements >= POSTPONEMENTS_MAX) return job.fail(error)
@@ -35,49 +30,44 @@ export async function runTurn(job: TurnJob, services: Services): Promise<void> {
   }
 }
 
-/**
- * Each run of the handler is one step: it asks the model, and suspends the job if the model calls tools. When
- * the tools have finished, the handler runs again from the top. A retry does too, so all of it is safe to repeat.
- */
-async function runStep(job: TurnJob, { mq, queues, history }: Services): Promise<void> {
+/** A retry, or the end of an approval, runs this again from the top. Steps that are stored only give their results. */
+async function answer(job: TurnJob, { queues, history }: Services): Promise<void> {
   const { user, text: question } = job.value
-  const stepsDone = job.checkpoint ?? 0
   const turns = await history.read(user)
-  const stored = turns.find(({ id }) => id === job.id)
-  const earlier = stored === undefined ? turns : turns.slice(0, turns.indexOf(stored))
-  // A failed attempt may have saved a step after the checkpoint. This attempt replaces that step.
-  const turn: Turn = { id: job.id, question, steps: stored?.steps.slice(0, stepsDone) ?? [] }
-
-  await takeResults(job, turn)
-  await history.save(user, turn)
-  if (stepsDone === STEPS_MAX) return job.fail(`the model has not finished after ${STEPS_MAX} steps`)
-
-  const { step, calls, isLast } = await askModel(job, [...earlier, turn].flatMap(messagesOf))
-  turn.steps.push(step)
-  if (isLast) return history.save(user, turn)
-
-  // A side effect in this handler would repeat with each retry, such as after a 429. So each tool runs in a child,
-  // which is stored once: in one transaction with the checkpoint.
-  const tx = mq.transaction()
-  for (const call of calls) {
-    const child = tx.add(queues.toolCalls, call, { after: await requestApproval(job, call, queues) })
-    step.calls[child.id] = { toolCallId: call.toolCallId, toolName: call.toolName }
+  const earlier = turns.slice(0, [...turns.map(({ id }) => id), job.id].indexOf(job.id))
+  const turn: Turn = { id: job.id, question, replies: [] }
+  try {
+    for (let i = 1; i <= REPLIES_MAX; i++) {
+      const messages = [...earlier, turn].flatMap(messagesOf)
+      const { isLast, ...reply } = await job.step(`reply ${i}`, () => askModel(job, messages))
+      const results: string[] = []
+      turn.replies.push({ ...(reply as Omit<Reply, 'results'>), results })
+      if (isLast) return
+      for (const [k, call] of reply.calls.entries()) results.push(await useTool(job, `${i}.${k + 1}`, call, queues))
+    }
+    await job.fail(`the model has not finished after ${REPLIES_MAX} replies`)
+  } finally {
+    await history.save(user, turn)
   }
-  await history.save(user, turn)
-  // Without `exclusive`, the user's next turn would start while this one waits, and read half a history.
-  // With `onChildFailure: 'run'`, the model hears of a failed tool and goes on.
-  const after = Object.keys(step.calls)
-  await tx.suspend(job, { after, checkpoint: stepsDone + 1, exclusive: true, onChildFailure: 'run' }).commit()
 }
 
-/** A retry gets the same children from `job.results()` again, so each result is stored by id, and not appended. */
-async function takeResults(job: TurnJob, { steps }: Turn): Promise<void> {
-  for await (const { id, result = 'The tool has failed.' } of job.results<string>()) {
-    const call = steps.at(-1)?.calls[id]
-    if (call === undefined) throw new Error(`the history has no tool call with the job ${id}`)
-    call.result = result
-    await job.write({ type: 'result', text: result })
+async function useTool(job: TurnJob, number: string, call: ToolCall, { approvals }: Queues): Promise<string> {
+  const text = approvalTextOf(call)
+  let isAllowed = true
+  if (text !== undefined) {
+    const approvalId = await job.step(`ask ${number}`, async () => {
+      const { id } = await approvals.add({ user: job.value.user }, { delayMs: APPROVAL_TIMEOUT_MS })
+      await job.write({ type: 'approval', text, id })
+      return id
+    })
+    // Without `exclusive`, the user's next turn would start while this one waits, and read half a history.
+    isAllowed = (await job.call(`approval ${number}`, approvals.job(approvalId), { exclusive: true })) === 'approved'
   }
+  return job.step(`tool ${number}`, async () => {
+    const result = isAllowed ? await runTool(call, `${job.id} ${number}`) : 'The user did not approve.'
+    await job.write({ type: 'result', text: result })
+    return result
+  })
 }
 
 /** Streams one reply of the model into the job's output. */
@@ -103,18 +93,7 @@ async function askModel(job: TurnJob, messages: ModelMessage[]) {
   }
   job.signal.throwIfAborted()
 
-  const step: Step = { text: await reply.text, messages: (await reply.response).messages, calls: {} }
-  // An invalid call is not among the static ones. Its error is in `messages`, and the model reads it in the next step.
-  return { step, calls: await reply.staticToolCalls, isLast: (await reply.toolCalls).length === 0 }
-}
-
-/** Asks the user if the call needs an approval. Returns the ids of the jobs that the call must wait for. */
-async function requestApproval(job: TurnJob, call: ToolCall, { approvals }: Queues): Promise<string[]> {
-  const text = approvalTextOf(call)
-  if (text === undefined) return []
-  // Not in the transaction: the approval must exist when the page shows it. If this attempt fails, nothing waits for it.
-  const { id } = await approvals.add({ user: job.value.user }, { delayMs: APPROVAL_TIMEOUT_MS })
-  // The page gets the approval's own id. With the turn's id, a second click would approve the next request.
-  await job.write({ type: 'approval', text, id })
-  return [id]
+  // An invalid call is not among the static ones. Its error is in `messages`, which the model reads next.
+  const [text, response, calls] = [await reply.text, await reply.response, await reply.staticToolCalls]
+  return { text, messages: response.messages, calls, isLast: (await reply.toolCalls).length === 0 }
 }

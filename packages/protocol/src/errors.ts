@@ -236,11 +236,12 @@ export function errorCodeFromWire(wire: number): ErrorCode {
  * - `OUTPUT_LIMIT`: the output of a job is too large, as it would be in each attempt.
  * - `BUSY`: the broker has too many requests or producers now, and has not run the request. Send it again later.
  * - `RESULT_WAITS`: the disk has no space for a result that a worker reports. An HTTP worker sends it again later.
+ * - `SUSPENDED`: a call or a sleep ends this run of a handler, which is no failure.
  * - `NO_ANSWER`: the address has been silent, or has closed the connection without a word.
  * - `NATIVE_ADDRESS`, `HTTP_ADDRESS`: the message advises giving another address of that kind.
  */
 export type ErrorSubcode =
-  'JOBS_FULL' | 'OUTPUT_LIMIT' | 'BUSY' | 'RESULT_WAITS' | 'NO_ANSWER' | 'NATIVE_ADDRESS' | 'HTTP_ADDRESS'
+  'JOBS_FULL' | 'OUTPUT_LIMIT' | 'BUSY' | 'RESULT_WAITS' | 'SUSPENDED' | 'NO_ANSWER' | 'NATIVE_ADDRESS' | 'HTTP_ADDRESS'
 
 /** The subcodes that a broker sends. */
 export const BROKER_SUBCODES: readonly ErrorSubcode[] = ['JOBS_FULL', 'OUTPUT_LIMIT', 'BUSY', 'RESULT_WAITS']

@@ -24,7 +24,7 @@ export const CLIENT_PAGES: Readonly<Record<string, Readonly<Record<string, Secti
       ],
       Jobs: [
         'QueueJob',
-        ...['Prepare.*', 'CallOptions', 'WaitOptions'],
+        ...['Prepare.*', 'CalledJob', 'CallOptions', 'WaitOptions', '[tT]est(ed)?Steps.*'],
         'Suspend.*',
         'ChildJob',
         'Job',

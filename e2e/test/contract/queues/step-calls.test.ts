@@ -246,3 +246,20 @@ test.for(['2 days', -1, Number.NaN, Date.UTC(2027)])('a sleep of %s is refused',
   parents.work((job) => job.sleep('wait', time as number))
   await expect((await parents.add(1, { maxAttempts: 1 })).result()).rejects.toThrow('the time of a sleep is')
 })
+
+test('a call waits for a job that exists, beside new ones, and refuses the promise of add', async () => {
+  const { mq, parents, doubles } = await flowWorld()
+  const uploads = mq.queue<null, string>('uploads')
+  const upload = await uploads.add(null)
+  parents.work(async (job) => {
+    if (job.value === 'adds') return job.call('add', doubles.add(1) as never)
+    const results = await job.call('all', [doubles.prepare(1), uploads.job(upload.id), doubles.prepare(2)])
+    expectTypeOf(results).toEqualTypeOf<[number, string, number]>()
+    return results
+  })
+  const job = await parents.add(1)
+  await reaches(job, { state: 'blocked' })
+  await upload.complete('uploaded')
+  expect(await job.result()).toEqual([2, 'uploaded', 4])
+  await expect((await parents.add('adds', { maxAttempts: 1 })).result()).rejects.toThrow('queue.prepare')
+})

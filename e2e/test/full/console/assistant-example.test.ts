@@ -334,5 +334,5 @@ async function usedFor(mq: GomqClient, id: string): Promise<number | undefined> 
 }
 
 function refundsOf({ printed }: AssistantSite, order: number): number {
-  return printed.filter((line) => line === `refunded order ${order}`).length
+  return printed.filter((line) => line.startsWith(`refunded order ${order} `)).length
 }

@@ -274,18 +274,6 @@ describe('the examples of a page run as they are written', () => {
   })
 })
 
-test("the guide's loop over tool calls counts each result once, if a step runs again after a checkpoint", async () => {
-  const path = 'docs/guides/queues/flows.md'
-  const block = blocksOf(readPage(path)).find(({ text }) => text.includes('agents.work'))!
-  const again =
-    'if (history.length === 1 && !globalThis.isSaved) { globalThis.isSaved = true; await job.saveCheckpoint(results); return job.postpone(1) }'
-  const text = block.text.replace('  const call =', `${again}\n$&`)
-  expect(text).toContain(again)
-  await using broker = await BrokerProcess.start()
-  using project = new LinkedProject()
-  await finishModule(path, block, startModule(path, { ...block, text }, project, broker)!)
-})
-
 test('all examples in TypeScript, and the JavaScript of the guides with and without typed queues, compile with the strictest options', () => {
   expect(compiled.outcome).toEqual({ code: 0, stdout: '', stderr: '' })
   expect(ran.compiled).toBeGreaterThan(20)

@@ -117,6 +117,7 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
       for (const [i, message] of messages.entries())
         contexts.set(message, withBaggageOf([published[i]!], operation.context))
       const ofGroup = messages as readonly Partial<GroupMessage>[]
+      for (const { [internal.calls]: attempt } of ofGroup) if (attempt !== undefined) attempt.isTraced = true
       const isHandedOver = () => ofGroup.some((message) => message[internal.isHandedOver])
       return operation.around(async () => {
         const result = await context.with(operation.context, handle)

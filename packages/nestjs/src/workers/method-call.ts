@@ -92,6 +92,8 @@ export function methodCall(
         abortAll(messages, error)
         await running.get(work)?.catch(() => undefined)
       }
+      // Filters would report it as a failure.
+      if (Object(error).subcode === 'SUSPENDED') throw error
       const thrown: unknown = await filter(value, work, error).then(
         () => error,
         (other) => (other === error || isChosen(other, message) ? other : error),

@@ -365,3 +365,19 @@ test('the trace of a suspended job goes on in its next run', async () => {
   const traces = exporter.getFinishedSpans().map((span) => (span.links[0]?.context ?? span.spanContext()).traceId)
   expect(new Set(traces).size).toBe(1)
 })
+
+test('a step has a span in that of its job, and a suspension is no error', async () => {
+  const queue = (await start()).queue('q')
+  queue.work(async (job) => {
+    await job.step('pay', () => Promise.reject(new Error('declined'))).catch(() => {})
+    await job.sleep('wait', 60_000)
+  })
+  await queue.add(1)
+  const all = await spans(3)
+  expect(all.get('process q')!.status.code).toBe(SpanStatusCode.UNSET)
+  expect(all.get('step')).toMatchObject({
+    attributes: { 'gomq.step.name': 'pay' },
+    status: { code: SpanStatusCode.ERROR, message: 'declined' },
+    parentSpanContext: { spanId: all.get('process q')!.spanContext().spanId },
+  })
+})

@@ -95,6 +95,7 @@ export class Attempt implements AttemptCalls {
   readonly held: HeldMessage
   readonly stop: AttemptStop
   hasRefusedSave = false
+  isTraced = false
   steps: JobSteps | undefined
   readonly #message: AttemptedMessage
   readonly #owner: GroupMessageOwner

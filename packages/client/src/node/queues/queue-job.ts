@@ -26,8 +26,7 @@ import type { Duration, Time } from '../options/temporal.js'
 import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/updated-payload.js'
 import { type Objects, type Origin, objectsIn, ValueHistory } from '../payload-updates/value-history.js'
 import { JobSteps } from '../steps/job-steps.js'
-import type { PreparedJob } from '../steps/prepared-job.js'
-import type { CallOptions, WaitOptions } from '../steps/step-waits.js'
+import type { CalledJob, CallOptions, WaitOptions } from '../steps/step-waits.js'
 import { silent } from '../subscribing/silent.js'
 import type { Arrived, Checkpoint } from '../typed/arrived.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
@@ -185,18 +184,19 @@ export class QueueJob<
    *
    *     const invoice = await job.call('invoice', invoices.prepare(order))
    *
+   * @param child  from `queue.prepare`; or a job that exists, to wait for it
    * @throws GomqError ABORTED  the job is being suspended
    * @throws GomqError JOB_DEAD, JOB_CANCELLED  the child has failed. If the handler does not catch it, the job is dead,
    *   and its retry retries the child
    */
-  call<Result>(name: string, child: PreparedJob<Result>, options?: CallOptions): Promise<Result>
+  call<Result>(name: string, child: CalledJob<Result>, options?: CallOptions): Promise<Result>
   /** Calls several children, and resolves with their results in the same order. It throws when all have finished. */
-  call<const Children extends readonly PreparedJob[]>(
+  call<const Children extends readonly CalledJob[]>(
     name: string,
     children: Children,
     options?: WaitOptions,
-  ): Promise<{ -readonly [Index in keyof Children]: Children[Index] extends PreparedJob<infer R> ? R : never }>
-  call(name: string, children: PreparedJob | PreparedJob[], options: CallOptions = {}): Promise<unknown> {
+  ): Promise<{ -readonly [Index in keyof Children]: Children[Index] extends CalledJob<infer R> ? R : never }>
+  call(name: string, children: CalledJob | CalledJob[], options: CallOptions = {}): Promise<unknown> {
     return this.#steps.call(name, children, options)
   }
 

@@ -16,9 +16,10 @@ import { isPermanent, markRefused, type RefusableSaves } from '../groups/refused
 import { refuse } from '../options/option-rules.js'
 import type { Duration, Time } from '../options/temporal.js'
 import { causesOf } from '../thrown-value.js'
-import type { PreparedJob } from './prepared-job.js'
 import { StepPromise } from './step-promise.js'
+import { inStepSpan } from './step-span.js'
 import {
+  type CalledJob,
   type CallOptions,
   callOf,
   type StepSuspension,
@@ -32,6 +33,8 @@ import { errorOfCall, type StepStore, StoredSteps, valueOfStep } from './stored-
 
 /** What the steps of a run need from its attempt. */
 export interface StepsPort extends StepStore, RefusableSaves {
+  /** Whether the work on the job has a span. */
+  isTraced: boolean
   /** Largest result, in bytes. */
   readonly resultBytesMax: number
   /**
@@ -90,7 +93,7 @@ export class JobSteps {
     })
   }
 
-  call(name: string, children: PreparedJob | PreparedJob[], options: CallOptions): Promise<unknown> {
+  call(name: string, children: CalledJob | CalledJob[], options: CallOptions): Promise<unknown> {
     const isList = Array.isArray(children)
     const call = async () => (isList && children.length === 0 ? [] : this.#wait(await callOf(name, children, options)))
     return this.#take(name, options, call, (values) => (isList ? values : values[0]))
@@ -186,7 +189,7 @@ export class JobSteps {
     try {
       await this.#port.beginStep(isAlone)
       const [startedMs, sinceMs] = [Date.now(), performance.now()]
-      const value = await run()
+      const value = await (this.#port.isTraced ? inStepSpan(name, run) : run())
       const durationMs = Math.round(performance.now() - sinceMs)
       const packed = value === undefined ? NO_RESULT : packResult(value, this.#port.resultBytesMax)
       const result = withinStepBytes(packed, this.#resultBytes)
@@ -205,7 +208,9 @@ export class JobSteps {
 
   async #stopAfterTick(name: string): Promise<never> {
     await endOfTick()
-    const stop = new GomqError('ABORTED', `the job is suspended at ${shown(name)}; let this error end the handler`)
+    const stop = new GomqError('ABORTED', `the job is suspended at ${shown(name)}; let this error end the handler`, {
+      subcode: 'SUSPENDED',
+    })
     this.#stop = stop
     this.#suspends = await this.#refusing(() => this.#port.decideToSuspend())
     throw stop

@@ -21,7 +21,7 @@ export function awaitingCheck<Job extends PreparedJob>(job: Job, checking: Promi
   return job
 }
 
-/** Rejects if an async schema refuses one of the jobs. */
-export function whenChecked(jobs: readonly PreparedJob[]): Promise<unknown> {
-  return Promise.all(jobs.flatMap((job) => checks.get(job) ?? []))
+/** Rejects if an async schema refuses the job. */
+export function checkOf(job: PreparedJob): Promise<void> | undefined {
+  return checks.get(job)
 }

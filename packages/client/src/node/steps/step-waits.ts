@@ -1,10 +1,14 @@
-import { DELAY_MS_MAX, delayFrom, type Step, type SuspensionTerms, type WaitingStep } from '@gomq/protocol'
+import { DELAY_MS_MAX, delayFrom, type Step, type SuspensionTerms } from '@gomq/protocol'
 import { newJobId } from '../jobs/job-ids.js'
+import { childrenIn } from '../jobs/job-options.js'
 import { checkChildren, type SuspendOptions } from '../jobs/suspend-options.js'
 import { checkNames } from '../options/option-names.js'
 import { refuse } from '../options/option-rules.js'
 import { type Duration, millisecondsOf, type Time, withoutTemporal } from '../options/temporal.js'
-import { type PreparedJob, whenChecked } from './prepared-job.js'
+import { checkOf, type PreparedJob } from './prepared-job.js'
+
+/** What `job.call` waits for: a new job, or one that exists, as `queue.add` and `queue.job` return it. */
+export type CalledJob<Result = unknown> = PreparedJob<Result> | { readonly id: string; result(): Promise<Result> }
 
 /** Options of `job.sleep`, and of `job.call` with several children. */
 export type WaitOptions = Pick<SuspendOptions, 'exclusive'>
@@ -21,7 +25,8 @@ export interface CallOptions extends WaitOptions {
 /** A call or a sleep that is not stored yet. */
 export interface StepWait extends WaitOptions {
   readonly name: string
-  readonly children: readonly PreparedJob[]
+  /** A job that exists is its id. */
+  readonly children: readonly (PreparedJob | string)[]
   readonly notice?: PreparedJob | undefined
   readonly delay: number | null
 }
@@ -30,23 +35,27 @@ export interface StepWait extends WaitOptions {
 export type StepSuspension = readonly [terms: SuspensionTerms, added: readonly PreparedJob[]]
 
 /** @throws GomqError INVALID_ARGUMENT */
-export async function callOf(
-  name: string,
-  given: PreparedJob | PreparedJob[],
-  options: CallOptions,
-): Promise<StepWait> {
+export async function callOf(name: string, given: CalledJob | CalledJob[], options: CallOptions): Promise<StepWait> {
   const { notify, exclusive } = checkNames('call', options, ['exclusive', 'notify'])
-  const jobs = Array.isArray(given) ? [...given] : [given]
-  const wait = { name, children: checkChildren(jobs), exclusive: exclusiveIn(exclusive), delay: null }
-  await whenChecked(jobs)
+  const children = await Promise.all([given].flat().map(childOf))
+  const wait = { name, children, exclusive: exclusiveIn(exclusive), delay: null }
   if (notify == null) return wait
+  const [child] = children
   if (typeof notify !== 'function') refuse('notify', notify, 'a function that returns a job, as queue.prepare does')
-  if (Array.isArray(given) || (given.unique ?? given.dedupeId) != null)
-    refuse('notify', notify, 'none, unless the call has one child, without unique and dedupeId')
+  if (Array.isArray(given) || typeof child !== 'object' || (child.unique ?? child.dedupeId) != null)
+    refuse('notify', notify, 'none, unless the call has one new child, without unique and dedupeId')
   const id = newJobId()
-  const notice = notify(id)
-  await whenChecked([notice])
-  return { ...wait, children: [{ ...wait.children[0]!, '~id': id }], notice: checkChildren([notice])[0] }
+  return { ...wait, children: [{ ...child, '~id': id }], notice: await checked(notify(id)) }
+}
+
+function childOf(job: CalledJob): Promise<PreparedJob> | string {
+  if (typeof Object(job).then === 'function') refuse('the child', job, 'a job from queue.prepare, and not from add')
+  return 'result' in Object(job) ? childrenIn([job as never], undefined).after[0]! : checked(job as PreparedJob)
+}
+
+async function checked(job: PreparedJob): Promise<PreparedJob> {
+  await checkOf(job)
+  return checkChildren([job])[0]!
 }
 
 /** @throws GomqError INVALID_ARGUMENT */
@@ -65,9 +74,18 @@ export function sleepOf(name: string, time: Duration | Time, options: WaitOption
 
 /** The suspension for the calls and sleeps of one tick. The job runs again even if a child fails. */
 export function suspensionFor(waits: readonly StepWait[]): StepSuspension {
-  const steps = numbered(waits.map(({ name, children, delay }) => ({ name, count: children.length, delay })))
-  const added = [...waits.flatMap(({ children }) => children), ...waits.flatMap(({ notice }) => notice ?? [])]
-  return [{ ...termsOf(waits), after: [], onChildFailure: null, steps }, added]
+  const all = waits.flatMap(({ children }) => children)
+  const after = all.filter((child) => typeof child === 'string')
+  const added = [...all.filter((child) => typeof child === 'object'), ...waits.flatMap(({ notice }) => notice ?? [])]
+  let [nextKnown, nextAdded] = [0, after.length]
+  const steps = waits.map(({ name, children, delay }) => ({
+    name,
+    children: children.map((child) => (typeof child === 'string' ? nextKnown++ : nextAdded++)),
+    delay,
+  }))
+  const stated = waits.flatMap(({ exclusive }) => exclusive ?? [])
+  const exclusive = stated.length === 0 ? undefined : stated.includes(true)
+  return [{ after, borrowed: [], onChildFailure: null, checkpoint: null, exclusive, steps }, added]
 }
 
 /**
@@ -75,19 +93,8 @@ export function suspensionFor(waits: readonly StepWait[]): StepSuspension {
  * fails, so its retry retries that child. The calls are stored anew, without their failure.
  */
 export function suspensionToFail(calls: readonly (Step & WaitOptions)[]): StepSuspension {
-  const steps = numbered(calls.map(({ name, children }) => ({ name, count: children.length, delay: null })))
-  return [{ ...termsOf(calls), after: calls.flatMap(({ children }) => children), onChildFailure: 'fail', steps }, []]
-}
-
-function termsOf(waits: readonly WaitOptions[]) {
-  const stated = waits.flatMap(({ exclusive }) => exclusive ?? [])
-  return { borrowed: [], checkpoint: null, exclusive: stated.length === 0 ? undefined : stated.includes(true) }
-}
-
-/** Gives each step the indexes of its children, which follow those of the step before. */
-function numbered(steps: readonly { name: string; count: number; delay: number | null }[]): WaitingStep[] {
-  let next = 0
-  return steps.map(({ name, count, delay }) => ({ name, children: Array.from({ length: count }, () => next++), delay }))
+  const [terms] = suspensionFor(calls.map((call) => ({ ...call, delay: null })))
+  return [{ ...terms, onChildFailure: 'fail' }, []]
 }
 
 function exclusiveIn(exclusive: unknown): boolean | undefined {

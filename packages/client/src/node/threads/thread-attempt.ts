@@ -24,6 +24,8 @@ interface MainThread extends Pick<AttemptCalls, 'progress' | 'log' | 'charge'> {
   call<Result = void>(method: MessageMethod, argument?: unknown): Promise<Result>
 }
 
+type AttemptFacts = Pick<WorkOrder, 'attempt' | 'traits' | 'resultBytesMax' | 'traceHeaders'>
+
 /** The attempt of a handler in a thread. It passes each call to the `Attempt` in the main thread, which decides. */
 export class ThreadAttempt implements AttemptCalls {
   readonly group = undefined
@@ -31,6 +33,7 @@ export class ThreadAttempt implements AttemptCalls {
   readonly traits: GroupTraits
   readonly resultBytesMax: number
   hasRefusedSave = false
+  isTraced: boolean
   steps: JobSteps | undefined
   readonly #message: AttemptedMessage
   readonly #main: MainThread
@@ -40,7 +43,9 @@ export class ThreadAttempt implements AttemptCalls {
   #settlingCall: WatchedCall<unknown> | undefined
   #checkpoint: Uint8Array | undefined
 
-  constructor(message: AttemptedMessage, { attempt, traits, resultBytesMax }: WorkOrder, main: MainThread) {
+  constructor(message: AttemptedMessage, order: AttemptFacts, main: MainThread) {
+    const { attempt, traits, resultBytesMax, traceHeaders } = order
+    this.isTraced = traceHeaders !== undefined
     this.number = attempt
     this.traits = traits
     this.resultBytesMax = resultBytesMax

@@ -1,7 +1,7 @@
 import { TestBroker } from '@gomq/broker/testing'
 import { GomqClient, jobKind, type Queue, type QueueJob, type StandardSchema } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
-import { Body, Injectable, Module, ParseIntPipe, type Type } from '@nestjs/common'
+import { Body, Injectable, Module, ParseIntPipe, type Type, UseFilters } from '@nestjs/common'
 import { beforeAll, expect, test } from 'vitest'
 import { GomqModule } from '../../../src/gomq-module.js'
 import type { GomqQueueOptions } from '../../../src/module-options.js'
@@ -225,4 +225,25 @@ test('a method suspends its job until an approval is completed', async () => {
   const job = await mq.queue('refunds').add(approval.id)
   await approval.complete('yes')
   expect(await job.result()).toBe('yes')
+})
+
+test('a method takes steps, and its filters hear nothing of a suspension', async () => {
+  const [heard, runs]: [unknown[], string[]] = [[], []]
+  @Injectable()
+  class Refunds {
+    @UseFilters({ catch: (error: unknown) => heard.push(error) })
+    @GomqQueueWorker('refunds')
+    async run(order: number, job: QueueJob<number>) {
+      await job.step('load', () => runs.push('load'))
+      await job.sleep('wait', 1)
+      return job.call('check', { queue: 'checks', value: order })
+    }
+
+    @GomqQueueWorker('checks')
+    check(order: number) {
+      return order + 1
+    }
+  }
+  const mq = (await startApp([Refunds])).get(GomqClient)
+  expect([await (await mq.queue('refunds').add(1)).result(), runs, heard]).toEqual([2, ['load'], []])
 })
