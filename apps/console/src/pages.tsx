@@ -43,7 +43,7 @@ export function pageAt(hash: string): JSX.Element {
       return queue === undefined ? <GroupPage key={first} name={first} query={query} /> : queuePage(queue)
     }
     case 'schedules':
-      return <SchedulesPage />
+      return <SchedulesPage key={hash} query={query} />
     case 'clients':
       return first === undefined ? (
         <ClientsPage key={hash} query={query} />

@@ -81,7 +81,13 @@ export type {
   QueueInfo,
 } from './operations/queues.js'
 export type { RoleInfo } from './operations/roles.js'
-export type { ScheduleChange, ScheduleDetails, SchedulePinInfo, ScheduleRunInfo } from './operations/schedules.js'
+export type {
+  ScheduleChange,
+  ScheduleDetails,
+  ScheduleFilter,
+  SchedulePinInfo,
+  ScheduleRunInfo,
+} from './operations/schedules.js'
 export type { NewToken, TokenInfo } from './operations/tokens.js'
 export type { NearMatch, NearTopic, ReaderName, TopicExplanation, TopicReader } from './operations/topic-explanation.js'
 export type { DeletedTopic, DiskShare, DiskUsage, TopicInfo, TopicLevel, TopicNumbers } from './operations/topics.js'

@@ -16,7 +16,7 @@ export {
 } from './access/group-access.js'
 export { type Permission, Principal } from './access/principal.js'
 export { refusalToAsk } from './access/reply-access.js'
-export { mayChangeSchedule, maySeeSchedule, scheduleGuard } from './access/schedule-access.js'
+export { mayChangeSchedule, maySeeSchedule, noSuchSchedule, scheduleGuard } from './access/schedule-access.js'
 export { ROLE_REMOVED } from './access/signed-permissions.js'
 export { lockedOut, UserAuthorizer } from './access/user-authorizer.js'
 export { withheldAnswer } from './access/withheld-answer.js'

@@ -7,6 +7,9 @@ export const FEATURE_LEVEL_WRITTEN_MIN = 11
 /** From this feature level on, the lease of an HTTP worker may be one for a prefetched message. */
 export const FEATURE_LEVEL_HTTP_PREFETCH = 12
 
+/** From this feature level on, a schedule may have the setting `spreadMs`. */
+export const FEATURE_LEVEL_SCHEDULE_SPREAD = 13
+
 /** From this feature level on, a dead parent may give up its done children. */
 export const FEATURE_LEVEL_DROPPED_CHILDREN = 13
 

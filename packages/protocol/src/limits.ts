@@ -215,6 +215,9 @@ export const SCHEDULE_TEXT_LENGTH_MAX = 1_000
 /** Shortest time in milliseconds between two runs of a schedule. Keeps a wrong unit from flooding the log. */
 export const SCHEDULE_EVERY_MS_MIN = 1_000
 
+/** Largest spread of a schedule in milliseconds: a day. A last run that is further ahead counts as a wrong clock's. */
+export const SCHEDULE_SPREAD_MS_MAX: number = 24 * 60 * 60 * 1000
+
 /** Longest time in milliseconds between two runs of a schedule: 366 days. */
 export const SCHEDULE_EVERY_MS_MAX: number = 366 * 24 * 60 * 60 * 1000
 

@@ -678,8 +678,14 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isDuplicate: true,
     },
   ],
-  ['schedreq', { type: PacketType.SCHEDREQ, requestId: 37, action: 'pause', name: 'nightly', call: null }],
-  ['schedreq-call', { type: PacketType.SCHEDREQ, requestId: 37, action: 'run', name: 'nightly', call: CALL }],
+  [
+    'schedreq',
+    { type: PacketType.SCHEDREQ, requestId: 37, action: 'pause', name: 'nightly', call: null, prefix: null },
+  ],
+  [
+    'schedreq-call',
+    { type: PacketType.SCHEDREQ, requestId: 37, action: 'run', name: 'nightly', call: CALL, prefix: null },
+  ],
   ['pubids', { type: PacketType.PUBIDS, requestId: 39, call: CALL, ids: IDS, batch: new Uint8Array([1, 2, 3]) }],
   [
     'puback-duplicates',

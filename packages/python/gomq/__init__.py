@@ -20,6 +20,7 @@ from ._errors import (
 from ._handle import JobHandle, JobStatus, OutputItem
 from ._job import AsyncJob, Handler, Job
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes
+from ._schedules import Schedule
 from ._task import Task
 from ._tenants import Tenant, TenantChange
 from ._work import WorkOptions, work
@@ -47,6 +48,7 @@ __all__ = [
     'OutputItem',
     'Queue',
     'QueueSettings',
+    'Schedule',
     'ScheduleTimes',
     'ScheduledJobOptions',
     'Task',

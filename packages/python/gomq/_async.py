@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import ssl
 from collections.abc import AsyncIterator, Callable, Iterable
@@ -11,6 +12,7 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 from ._client import Client, Queue, connect
 from ._handle import JobHandle, JobStatus, OutputItem, Result_co, Wait, deadline_in
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes, new_schedule
+from ._schedules import Schedule
 from ._tenants import Tenant, TenantChange
 
 if TYPE_CHECKING:
@@ -93,6 +95,18 @@ class AsyncQueue:
         """See `Queue.schedule`."""
         request = new_schedule(self.name, name, when, value, options)
         await _call(self._queue, lambda: self._queue._schedule(request))
+
+    async def get_schedule(self, name: str) -> Schedule | None:
+        """See `Queue.get_schedule`."""
+        return await _call(self._queue, lambda: self._queue.get_schedule(name))
+
+    async def schedules(self, *, after: str = '') -> AsyncIterator[Schedule]:
+        """See `Queue.schedules`."""
+        place: str | None = f'{self.name}#{after}'
+        while place:
+            page, place = await _call(self._queue, functools.partial(self._queue._read_schedules, {'after': place}))
+            for schedule in page:
+                yield schedule
 
     async def remove_schedule(self, name: str) -> bool:
         """See `Queue.remove_schedule`."""

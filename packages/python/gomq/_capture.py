@@ -37,7 +37,7 @@ class Capture:
     @property
     def schedules(self) -> list[Enqueued]:
         """The schedules that are stored. They add no jobs."""
-        return list(self._broker.memory.schedules.values())
+        return self._broker.memory.schedules
 
     def run(self) -> list[Run]:
         """Runs the waiting jobs that have a handler, and those that they add, one by one and without their delays.

@@ -6,7 +6,7 @@ import base64
 import functools
 import os
 import ssl
-from collections.abc import Callable, Coroutine, Iterable, Mapping
+from collections.abc import Callable, Coroutine, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Literal, ParamSpec, TypeVar, cast, overload
 
 from ._errors import GomqError
@@ -24,6 +24,7 @@ from ._options import (
     running_job,
     with_python_names,
 )
+from ._schedules import Schedule, schedule_of
 from ._task import Declared, Decorator, DecoratorWithJob, declare
 from ._tenants import Tenant, TenantChange, change_fields, tenant_of
 from ._transport import Transport, is_busy, log
@@ -163,6 +164,27 @@ class Queue:
         """
         self._schedule(new_schedule(self.name, name, when, value, options))
 
+    def get_schedule(self, name: str) -> Schedule | None:
+        """The schedule of this queue with this name, or None."""
+        try:
+            [schedule], _ = self._read_schedules({'name': name, 'message': 'true'})
+        except GomqError as error:
+            if error.code != 'NO_SUCH_SCHEDULE':
+                raise
+            return None
+        return schedule
+
+    def schedules(self, *, after: str = '') -> Iterator[Schedule]:
+        """Yields the schedules of this queue, sorted by name. It reads them page by page, as you iterate.
+
+        Args:
+            after: Begins after this name.
+        """
+        place: str | None = f'{self.name}#{after}'
+        while place:
+            page, place = self._read_schedules({'after': place})
+            yield from page
+
     def remove_schedule(self, name: str) -> bool:
         """Removes a schedule of this queue. Its jobs stay. Returns False if there is none with this name."""
         prefix = f'{self.name}#'
@@ -247,6 +269,11 @@ class Queue:
         request = {**schedule, 'settings': self._settings}
         if warning := self._store('PUT', 'schedules', request).get('warning'):
             log.warning('%s', with_python_names(warning))
+
+    def _read_schedules(self, query: Mapping[str, object]) -> tuple[list[Schedule], str | None]:
+        query = {**query, 'queue': self.name}
+        page = self._transport.request('GET', 'schedules', query, deadline=deadline_in(self._timeout))
+        return [schedule_of(item) for item in page['items']], page.get('next')
 
     def _enqueue(self, path: str, request: object, deadline: float) -> Any:
         return self._transport.request(

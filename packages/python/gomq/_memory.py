@@ -68,9 +68,14 @@ class Memory:
 
     def __init__(self) -> None:
         self.jobs: dict[str, Stored] = {}
-        self.schedules: dict[str, Enqueued] = {}
+        self._schedules: dict[str, Mapping[str, Any]] = {}
         self._named: dict[tuple[object, ...], Stored] = {}
         self._lock = threading.RLock()
+
+    @property
+    def schedules(self) -> list[Enqueued]:
+        with self._lock:
+            return [_enqueued(item, item['name']) for item in self._schedules.values()]
 
     def answer(self, method: str, path: str, content: bytes | Mapping[str, object]) -> Any:
         """Raises GomqError as a broker would, and RuntimeError for a request that only a broker can answer."""
@@ -94,16 +99,31 @@ class Memory:
                 case 'PUT jobs/complete':
                     return _complete(self.find(given['id']), given.get('result'))
                 case 'PUT schedules':
-                    self.schedules[f'{given["queue"]}#{given["name"]}'] = _enqueued(given, given['name'])
+                    self._schedules[f'{given["queue"]}#{given["name"]}'] = given
                     return {}
+                case 'GET schedules':
+                    return {'items': self._find_schedules(given)}
                 case 'DELETE schedules':
-                    if self.schedules.pop(given['name'], None) is None:
+                    if self._schedules.pop(given['name'], None) is None:
                         raise GomqError(f'the test has no schedule {given["name"]}', 'NO_SUCH_SCHEDULE')
                     return {}
                 case 'GET groups/tenants' | 'PUT groups/tenants' | 'PUT groups/reset-used':
                     return {'items': [], 'cleared': 0}
                 case _:
                     raise RuntimeError('gomq.testing reaches no broker, so a worker cannot start; call captured.run()')
+
+    def _find_schedules(self, query: Mapping[str, Any]) -> list[dict[str, Any]]:
+        items = [
+            {**item, 'name': name, 'isPaused': False}
+            for name, item in sorted(self._schedules.items())
+            if item['queue'] == query['queue']
+        ]
+        if 'name' not in query:
+            return [item for item in items if item['name'] > query['after']]
+        for item in items:
+            if item['name'] == f'{query["queue"]}#{query["name"]}':
+                return [{**item, 'message': {**item, 'value': item['body']}}]
+        raise GomqError(f'the test has no schedule {query["name"]}', 'NO_SUCH_SCHEDULE')
 
     def add(self, item: Mapping[str, Any]) -> dict[str, Any]:
         with self._lock:

@@ -60,6 +60,7 @@ class ScheduleTimes(TypedDict, total=False):
     cron: str
     time_zone: str
     every_ms: int | timedelta
+    spread_ms: int | timedelta
     missed: Literal['last', 'skip', 'all']
     skip_while_open: bool
     start_at: datetime

@@ -76,6 +76,15 @@ class NoBrokerTest(unittest.IsolatedAsyncioTestCase):
         first = Enqueued('mails', None, 1, {'headers': {'aB': 'c'}, 'deliver_at': noon})
         self.assertEqual((run.enqueued, run.result), ([first, Enqueued('mails', 'bytes', b'2')], [True, False, []]))
 
+    def test_a_run_reads_the_schedules_that_it_has_set(self):
+        def subscribe(job):
+            for name in 'cab':
+                self.mails.schedule(name, {'cron': '@daily'}, [name])
+            names = [each.name for each in self.mails.schedules(after='a')]
+            return [names, self.mails.get_schedule('a').value, self.mails.get_schedule('d')]
+
+        self.assertEqual(gomq.testing.run(subscribe).result, [['b', 'c'], ['a'], None])
+
     async def test_runs_at_the_same_time_keep_their_own_jobs(self):
         async def bill(job):
             await asyncio.gather(*(self.async_mails.add(job.value) for _ in range(20)))

@@ -92,6 +92,20 @@ class ProducerTest(unittest.TestCase):
         self.assertRaisesRegex(TypeError, 'cannot give its jobs unique', queue.schedule, 'other', when, unique='a')
         self.assertEqual([queue.remove_schedule('nightly'), queue.remove_schedule('nightly')], [True, False])
 
+    def test_schedules_are_read_by_name_and_in_pages(self):
+        queue, names = new_queue(), [f'customer#{1000 + i}' for i in range(102)]
+        end = datetime(2100, 1, 1, tzinfo=timezone.utc)
+        when = {'every_ms': 3_600_000, 'spread_ms': 60_000, 'skip_while_open': True, 'end_at': end}
+        for name in names:
+            queue.schedule(name, when, {'name': name})
+        found = queue.get_schedule(names[7])
+        self.assertEqual([found.when, found.value], [{**when, 'missed': 'last', 'version': 0}, {'name': names[7]}])
+        self.assertEqual([found.next_run_at.minute, found.last_run_at, found.is_paused], [0, None, False])
+        self.assertIsNone(queue.get_schedule('other'))
+        self.assertEqual([each.name for each in queue.schedules()], names)
+        self.assertEqual([each.name for each in queue.schedules(after=names[99])], names[100:])
+        self.assertEqual(list(new_queue().schedules()), [])
+
     def test_the_jobs_of_a_schedule_get_the_settings_of_its_producer(self):
         queue = new_queue(max_attempts=1, in_work_max=3)
         queue.schedule('nightly', {'cron': '0 2 * * *'})
@@ -152,7 +166,11 @@ class AsyncProducerTest(unittest.IsolatedAsyncioTestCase):
         with self.assertRaises(gomq.JobCancelledError):
             await anext(other.output())
         await queue.schedule('nightly', {'cron': '@daily'})
+        self.assertEqual([each async for each in queue.schedules()], [await queue.get_schedule('nightly')])
         self.assertTrue(await queue.remove_schedule('nightly'))
+        names = [str(1000 + i) for i in range(102)]
+        await asyncio.gather(*(queue.schedule(name, {'cron': '@yearly'}) for name in names))
+        self.assertEqual([each.name async for each in queue.schedules(after=names[0])], names[1:])
 
     async def test_a_cancelled_wait_hangs_up(self):
         with socket.create_server(('127.0.0.1', 0)) as server, self.assertNoLogs('gomq'):

@@ -25,6 +25,7 @@ export type NamedOperation = readonly [name: NativeOperation | QueueOperation, i
 
 const OF_SCHEDULES = {
   list: 'listSchedules',
+  get: 'listSchedules',
   pause: 'pauseSchedule',
   resume: 'resumeSchedule',
   run: 'runSchedule',

@@ -62,7 +62,7 @@ function Places({ text }: { readonly text: string }): JSX.Element {
   const first = usePolled(call('listTopics', { after: cursorBefore(text) || undefined, limit: 1 }), 0)
   const topics = usePolled(call('listTopics', { contains: text, limit: LINKS_MAX }), 0)
   const groups = usePolled(call('listGroups', { limit: 1000 }), 0)
-  const schedules = usePolled(call('listSchedules', { limit: 1000 }), 0)
+  const schedules = usePolled(call('listSchedules', { contains: text, limit: LINKS_MAX }), 0)
   const ofClients = { contains: text, limit: 1000 }
   const clientIds = [
     usePolled(call('listClients', ofClients), 0),
@@ -92,7 +92,9 @@ function Places({ text }: { readonly text: string }): JSX.Element {
         groupNames.filter((name) => !isOfQueue(name)),
         groupUrl,
       )}
-      {links('Schedule', schedules.answer?.items.map(nameOf), () => pageUrl('schedules'))}
+      {links('Schedule', schedules.answer?.items.map(nameOf), (contains) =>
+        withQuery(pageUrl('schedules'), { contains }),
+      )}
       {links('Client', clientIds, (id) => pageUrl('clients', id))}
     </p>
   )

@@ -6,6 +6,7 @@ import { call } from '../broker.js'
 import { FoundMessages } from '../messages/found-messages.js'
 import { MessageLink } from '../messages/message-link.js'
 import { Change } from '../parts/change.js'
+import { Field } from '../parts/fields.js'
 import { useFormButton } from '../parts/form-card.js'
 import { Heading } from '../parts/heading.js'
 import { Moment } from '../parts/moment.js'
@@ -13,12 +14,15 @@ import { Paged } from '../parts/paged.js'
 import { Table } from '../parts/table.js'
 import { usePermissions } from '../permissions.js'
 import { usePolled } from '../poll.js'
+import { useDebounced } from '../use-debounced.js'
 import { groupUrl, spanText } from '../words.js'
 import { LastRuns } from './last-runs.js'
 import { EditSchedule, ScheduleForm } from './schedule-form.js'
 
 /** The schedules and the delayed messages. */
-export function SchedulesPage(): JSX.Element {
+export function SchedulesPage({ query }: { readonly query: Readonly<Record<string, string>> }): JSX.Element {
+  const [typed, setTyped] = useState(query['contains'] ?? '')
+  const contains = useDebounced(typed.trim()) || undefined
   const [opened, setOpened] = useState<string>()
   const [addButton, closeAdd] = useFormButton('New schedule')
   const { mayPublish } = usePermissions()
@@ -30,13 +34,16 @@ export function SchedulesPage(): JSX.Element {
       </header>
       {closeAdd && <ScheduleForm onDone={closeAdd} />}
       {opened !== undefined && <EditSchedule key={opened} name={opened} onDone={() => setOpened(undefined)} />}
-      <Paged list="listSchedules" input={{}}>
+      <div class="fields">
+        <Field label="Filter schedules" value={typed} placeholder="part of a name" onText={setTyped} />
+      </div>
+      <Paged key={contains} list="listSchedules" input={{ contains }}>
         {(schedules, refresh) => (
           <Table
             label="Schedules"
             entries={schedules}
             keyOf={({ name }) => name}
-            empty="There are no schedules."
+            empty={contains ? 'Nothing matches.' : 'There are no schedules.'}
             columns={[
               {
                 head: 'Schedule',
@@ -117,8 +124,9 @@ function When({ schedule }: { readonly schedule: ScheduleDetails }): JSX.Element
   )
 }
 
-function timesText({ cron, timeZone, everyMs }: ScheduleSettings): string {
-  return cron === null ? `every ${spanText((everyMs ?? 0) / 1000)}` : `${cron} ${timeZone ?? ''}`
+function timesText({ cron, timeZone, everyMs, spreadMs }: ScheduleSettings): string {
+  const times = cron === null ? `every ${spanText((everyMs ?? 0) / 1000)}` : `${cron} ${timeZone ?? ''}`
+  return spreadMs ? `${times}, spread over ${spanText(spreadMs / 1000)}` : times
 }
 
 function Buttons(props: { readonly schedule: ScheduleDetails; readonly onDone: () => void }): JSX.Element {

@@ -32,8 +32,10 @@ export interface ExportedSchedule extends ExportedContent {
 export function exportedSchedule(schedule: Schedule): ExportedSchedule | undefined {
   if (!hasNextRun({ ...schedule, isPaused: false })) return undefined
   const { name, settings, isPaused, message, nextMs, runCount = 0, jobDefaults } = schedule
-  const { everyMs, maxRuns } = settings
-  const startAt = everyMs === null && settings.startAt === undefined ? null : nextMs
+  const { everyMs, maxRuns, spreadMs } = settings
+  // `nextMs` includes the spread, which the import would add again.
+  const startsAtNext = spreadMs === undefined && (everyMs !== null || settings.startAt !== undefined)
+  const startAt = startsAtNext ? nextMs : (settings.startAt ?? null)
   const remaining = { ...settings, startAt, maxRuns: maxRuns === undefined ? null : maxRuns - runCount }
   const [record] = storedRecordsOf(message)
   return {

@@ -119,6 +119,8 @@ export interface ListCommand<Name extends ListName> extends AboutOperation<Name>
   /** What the entries are, in the plural. */
   readonly noun: string
   readonly columns: Columns<EntryOf<NoInfer<Name>>>
+  /** The filters that the command's options give. */
+  readonly input?: () => InputOf<NoInfer<Name>>
   /** See `ListLayout`. */
   readonly screens?: readonly Columns<EntryOf<NoInfer<Name>>>[]
   /** Advice about an entry, which follows the list. */
@@ -131,16 +133,16 @@ export interface ListCommand<Name extends ListName> extends AboutOperation<Name>
 export function addListCommand<Name extends ListName>(
   parent: Command,
   name: string,
-  { noun, columns, screens, hint, warnings, ...about }: ListCommand<Name>,
+  { noun, columns, input, screens, hint, warnings, ...about }: ListCommand<Name>,
 ): Command {
   return addAdminCommand<Name>(parent, name, {
     ...about,
     action: async ({ globals, reporter }) => {
       const texts: string[] = []
-      const pages = pagesOf(globals, about.operation, {} as InputOf<Name>, (page) =>
-        texts.push(...(warnings?.(page) ?? [])),
-      )
-      await printPages(pages, { columns, screens, hint, emptyHint: `the broker has no ${noun}` }, globals)
+      const filters = input?.() ?? ({} as InputOf<Name>)
+      const such = Object.keys(filters).length > 0 ? 'such ' : ''
+      const pages = pagesOf(globals, about.operation, filters, (page) => texts.push(...(warnings?.(page) ?? [])))
+      await printPages(pages, { columns, screens, hint, emptyHint: `the broker has no ${such}${noun}` }, globals)
       for (const text of texts) reporter.warn(printable(text))
     },
   })

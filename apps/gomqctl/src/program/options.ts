@@ -230,8 +230,8 @@ export function parseAgeMs(text: string): number {
   return longMs(text, '')
 }
 
-/** Parses how long tombstones are kept, such as `0`, `12h` or `7d`, into milliseconds: 0 to 36,500 days. */
-export function parseTombstoneMs(text: string): number {
+/** Parses a time that may be zero, such as `0`, `12h` or `7d`, into milliseconds: 0 to 36,500 days. */
+export function parseAgeOrZeroMs(text: string): number {
   return /^0+$/.test(text) ? 0 : parseAgeMs(text)
 }
 

@@ -48,7 +48,7 @@ test('public objects have only these property names, also in a thread', async ()
       "Queue": "add addAll counts delete events find isPaused job jobs kinds name page pause remove resetUsed resume retry schedule schedules set setTenant tenants unpin whenEmpty work workers",
       "QueueJob": "ack attempt bytes charge checkpoint extend fail headers id isDead isRetained isSettled jobId key kind log maxAttempts nack offset postpone postponements priority progress qos queue release reply results saveCheckpoint signal suspend tenant text timestamp toJSON topic update value write",
       "QueueSet": "counts job jobs page remove retry",
-      "Schedules": "list pause remove resume run",
+      "Schedules": "get list page pause remove resume run",
       "Subscription": "batches caughtUp close next unsubscribe",
       "Transaction": "ack add commit publish suspend",
       "TypedGroupMessage": "ack attempt charge extend fail headers isRetained isSettled jobId key nack offset postpone progress qos release reply results signal source tenant timestamp topic value",

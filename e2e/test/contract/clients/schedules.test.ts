@@ -55,6 +55,33 @@ test('a program can list, pause, resume, run and remove schedules', async () => 
   expect(texts).toEqual([7])
 })
 
+test("a queue's schedules can be read by name and in pages", async () => {
+  await using broker = await startTestBroker()
+  await using mq = await connect(broker.url)
+  const [syncs, when] = [mq.queue('syncs'), { cron: '@hourly', spreadMs: 3_600_000 }]
+  const names = Array.from({ length: 200 }, (_, i) => `customer-${1000 + i}`)
+  await Promise.all(names.map((name) => syncs.schedule(name, when, { name })))
+  for (const other of ['sync', 'syncs2']) await mq.queue(other).schedule('other', when)
+
+  const found = await syncs.schedules.get('customer-1042')
+  expect(found).toMatchObject({ name: 'customer-1042', settings: when, value: { name: 'customer-1042' } })
+  expect(await mq.schedules.get('syncs#customer-1042')).toMatchObject({ nextRun: found!.nextRun })
+  expect(await syncs.schedules.get('other')).toBeUndefined()
+
+  const first = await syncs.schedules.page()
+  const second = await syncs.schedules.page({ after: first.next })
+  expect([first.next, second.next]).toEqual(['customer-1099', undefined])
+  const all = [...first.schedules, ...second.schedules]
+  expect(all.map(({ name }) => name)).toEqual(names)
+  expect(await syncs.schedules.page({ limit: 150 })).toEqual({ schedules: all.slice(0, 150), next: 'customer-1149' })
+  expect(new Set(all.map(({ nextRun }) => nextRun!.getMinutes())).size).toBeGreaterThan(50)
+  // With the queue's name it is too long for a packet.
+  const long = 'x'.repeat(255)
+  const { schedules } = syncs
+  const mistakes = [schedules.page({ limit: 0 }), schedules.page({ after: long }), schedules.get(long)]
+  await Promise.all(mistakes.map((call) => expect(call).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })))
+})
+
 test('a call of schedule says what has no effect', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
   onTestFinished(() => warn.mockRestore())

@@ -5,7 +5,7 @@ import { admin } from '@gomq/client/admin'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { browserMissing, expectAccessible, launchBrowser, openConsole } from '../../support/clients/browser.js'
-import { change, follow, press, rowsOf, see } from '../../support/clients/console-steps.js'
+import { change, fill, follow, press, rowsOf, see } from '../../support/clients/console-steps.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 
 const DAY_MS = 86_400_000
@@ -254,6 +254,19 @@ test('a schedule shows how its runs ended, and leads to their jobs', async () =>
   await see(page, 'There are no delayed messages.')
   await follow(page, /: dead$/)
   await see(page, 'no recipients')
+})
+
+test('one of many schedules is found by a part of its name', async () => {
+  const syncs = mq.queue('syncs')
+  onTestFinished(() => syncs.delete())
+  const when = { cron: '0 0 29 2 *', spreadMs: 3_600_000 }
+  await Promise.all(Array.from({ length: 150 }, (_, i) => syncs.schedule(`customer-${1000 + i}`, when)))
+  const page = await open('schedules')
+  await see(page, 'Next page')
+  await fill(page, 'Filter schedules', '-1149')
+  await expect.poll(() => rowsOf(page, 'Schedules')).toHaveLength(1)
+  await see(page, 'syncs#customer-1149')
+  await see(page, /spread over 1/)
 })
 
 test('the questions before a purge, a policy and a deletion say which unfinished work goes', async () => {

@@ -682,6 +682,11 @@ const SCHEDULES: Record<string, Check> = {
     await row.run({ queue }, 1)
     expect(await row.run({ queue })).toEqual([])
   },
+  "queue.getJobScheduler('nightly'), queue.getJobSchedulers(0, 99)": async (row, { queue }) => {
+    await queue.schedule('nightly', { cron: '@daily' }, data)
+    expect(await row.run({ queue })).toMatchObject({ name: 'nightly' })
+    expect(await row.run({ queue }, 1)).toMatchObject({ schedules: [{ name: 'nightly' }] })
+  },
   'the next run is a delayed job': async (row, { queue }) => {
     await queue.schedule('hourly', { everyMs: HOUR_MS }, data)
     expect(await queue.counts()).toEqual(NO_JOBS)

@@ -409,7 +409,8 @@ test('an import creates the schedules that the broker lacks, with the runs that 
   await mq.queue('reminders').schedule('ann', yearly, { to: 'ann' }, options)
   await mq.queue('reminders').schedule('known', yearly, 'old')
   await mq.schedule('pulse', { everyMs: HOUR_MS, startAt: Date.now(), maxRuns: 3 }, 'pulse', 'beat')
-  await mq.schedule('paused', { everyMs: HOUR_MS }, 'pulse')
+  const spread = { everyMs: HOUR_MS, spreadMs: HOUR_MS, startAt: Date.UTC(2100, 0) }
+  await mq.schedule('paused', spread, 'pulse')
   await mq.schedules.pause('paused')
   await mq.schedule('ended', { everyMs: HOUR_MS, startAt: Date.now(), maxRuns: 1 }, 'pulse')
   const counts = async () => (await mq.schedules.list()).map(({ runCount }) => runCount)
@@ -422,7 +423,7 @@ test('an import creates the schedules that the broker lacks, with the runs that 
   expect([code, stderr]).toEqual([0, expect.stringContaining('schedules created: 3')])
   const [, , pulse, ann] = await mq.schedules.list()
   expect(await other.schedules.list()).toMatchObject([
-    { name: 'paused', isPaused: true },
+    { name: 'paused', isPaused: true, settings: spread },
     { name: 'pulse', nextRun: pulse!.nextRun, settings: { maxRuns: 2 }, runCount: 0 },
     { name: 'reminders#ann', topic: ann!.topic, settings: ann!.settings, nextRun: ann!.nextRun },
     { name: 'reminders#known' },

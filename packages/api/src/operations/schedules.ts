@@ -10,7 +10,7 @@ import {
   timeOf,
 } from '@gomq/protocol'
 import { type Field, flag, oneOf, required, text } from '../field.js'
-import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
+import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
 import type { Converted, Operation } from '../operation.js'
 import { type Amount, amount } from '../parts/amount.js'
 import { queueName } from '../parts/group-fields.js'
@@ -35,7 +35,7 @@ export interface ScheduleRunInfo {
 
 /** The parts of a schedule that an operator has set. A program that declares the schedule leaves them alone. */
 export interface SchedulePinInfo {
-  /** `times` is `cron`, `timeZone` and `everyMs`. */
+  /** `times` is `cron`, `timeZone`, `everyMs` and `spreadMs`. */
   readonly parts: readonly SchedulePart[]
   /** Who has pinned last; null if you may not administer the topic. */
   readonly by: string | null
@@ -95,6 +95,7 @@ const SETTINGS: Shapes<ScheduleSettings> = {
   startAt: optional(count('No run is due before this time, ms since 1970.')),
   endAt: optional(count('No run is due after this time, ms since 1970.')),
   maxRuns: optional(MAX_RUNS),
+  spreadMs: optional(count('All runs come later by one fixed time below this, which follows from the name.')),
 }
 
 const RUN = object<ScheduleRunInfo>({
@@ -135,7 +136,7 @@ const SCHEDULE = object<ScheduleDetails>({
   pin: optional(
     object<SchedulePinInfo>(
       {
-        parts: list(literal(SCHEDULE_PARTS), '`times` is `cron`, `timeZone` and `everyMs`.'),
+        parts: list(literal(SCHEDULE_PARTS), '`times` is `cron`, `timeZone`, `everyMs` and `spreadMs`.'),
         by: nullable(string('Who has pinned last; null if you may not administer the topic.')),
         at: count('When that was, ms since 1970.'),
         unpinned: object<ScheduleSettings>(SETTINGS, 'The settings that unpinning gives the schedule.'),
@@ -149,8 +150,16 @@ const SCHEDULE = object<ScheduleDetails>({
 
 const NAME = text(SCHEDULE_NAME_BYTES_MAX, 'Name of the schedule.')
 
+/** Chooses the schedules of a list. */
+export interface ScheduleFilter {
+  /** Only the schedules of this queue. */
+  readonly queue?: string | undefined
+  /** Only names with this text, ignoring case. */
+  readonly contains?: string | undefined
+}
+
 export const listSchedules: Listing<
-  { readonly name?: string | undefined; readonly message?: boolean | undefined },
+  ScheduleFilter & { readonly name?: string | undefined; readonly message?: boolean | undefined },
   ScheduleDetails
 > = {
   method: 'GET',
@@ -159,6 +168,8 @@ export const listSchedules: Listing<
   summary: 'Schedules of topics that the user may see, by name; or only the one with the given name.',
   input: {
     ...PAGE_BY_NAME,
+    queue: queueName('Only the schedules of this queue, whose names begin with `queue#`. `name` may leave that out.'),
+    contains: text(NAME_LENGTH_MAX, 'Only names with this text, ignoring case.'),
     name: NAME,
     message: flag('With `name`: whether to return the message, too, if you may read its topic.'),
   },
@@ -170,7 +181,7 @@ type SomeSettings = { readonly [Name in keyof ScheduleSettings]?: ScheduleSettin
 
 /** A schedule with its message. It needs `cron` or `everyMs`. */
 export interface ScheduleChange
-  extends Omit<SomeSettings, 'everyMs' | 'startAt' | 'endAt' | 'maxRuns'>,
+  extends Omit<SomeSettings, 'everyMs' | 'startAt' | 'endAt' | 'maxRuns' | 'spreadMs'>,
     Omit<MessageTarget, 'topic'>,
     Omit<MessageContent, 'body'>,
     WithQueueSettings,
@@ -188,6 +199,8 @@ export interface ScheduleChange
   readonly endAt?: number | string | null | undefined
   /** The schedule ends after this many runs. */
   readonly maxRuns?: number | null | undefined
+  /** All runs come later by one fixed time below this, which follows from the name. Milliseconds, or such as `'1h'`. */
+  readonly spreadMs?: Amount | undefined
   /** Text, or any JSON value; `null` by default. */
   readonly body?: unknown
   /** Pins the whole schedule: a program that declares it changes nothing until it is unpinned. */
@@ -196,7 +209,10 @@ export interface ScheduleChange
   readonly ifExists?: 'replace' | 'merge' | 'refuse' | undefined
 }
 
-type Checked<Input extends Pick<ScheduleChange, 'everyMs'>> = Omit<Converted<Input, 'everyMs'>, 'startAt' | 'endAt'> &
+type Checked<Input extends Pick<ScheduleChange, 'everyMs' | 'spreadMs'>> = Omit<
+  Converted<Input, 'everyMs' | 'spreadMs'>,
+  'startAt' | 'endAt'
+> &
   Pick<ScheduleSettingsPart, 'startAt' | 'endAt'>
 
 function time(what: string): Field<number | null> {
@@ -231,6 +247,12 @@ export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Checked<Sch
     startAt: time('No run is due before this time'),
     endAt: time('No run is due after this time'),
     maxRuns: setting(nullable(MAX_RUNS)),
+    spreadMs: amount(
+      0,
+      parseDuration,
+      "a duration such as '1h', or milliseconds",
+      'All runs come later by one fixed time below this, which follows from the name. Up to a day.',
+    ),
     ...TARGET_FIELDS,
     topic: { ...TARGET_FIELDS.topic, isRequired: false },
     queue: queueName(
@@ -273,7 +295,7 @@ export interface ScheduleEdit
   readonly unpin?: true | undefined
 }
 
-const { name, cron, timeZone, everyMs, missed, skipWhileOpen, startAt, endAt, maxRuns, body, encoding } =
+const { name, cron, timeZone, everyMs, missed, skipWhileOpen, startAt, endAt, maxRuns, spreadMs, body, encoding } =
   setSchedule.input
 
 export const editSchedule: Operation<ScheduleEdit, ScheduleDetails, Checked<ScheduleEdit>> = {
@@ -281,7 +303,7 @@ export const editSchedule: Operation<ScheduleEdit, ScheduleDetails, Checked<Sche
   path: '/v1/schedules/edit',
   permission: 'publish',
   summary:
-    'Changes the given settings of a schedule, or its payload, and pins them. Everything else is kept, including key, headers and version. `null` removes `startAt`, `endAt` or `maxRuns`.',
+    'Changes the given settings of a schedule, or its payload, and pins them. Everything else is kept, including key, headers and version. `null` removes `startAt`, `endAt`, `maxRuns` or `spreadMs`.',
   input: {
     name,
     cron,
@@ -292,6 +314,7 @@ export const editSchedule: Operation<ScheduleEdit, ScheduleDetails, Checked<Sche
     startAt,
     endAt,
     maxRuns,
+    spreadMs,
     body,
     encoding,
     unpin: oneOf([true], 'In place of a change: returns the schedule to what a program last declared.'),

@@ -58,7 +58,14 @@ export type { Duration, TemporalDuration, TemporalTime, Time, WithDurations } fr
 export { Delayed, type DelayedMessage } from './publishing/delayed.js'
 export type { PublishAllOptions, PublishAllResult, PublishSource } from './publishing/publish-all.js'
 export type { RequestOptions } from './publishing/requester.js'
-export type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from './publishing/schedules.js'
+export type {
+  Schedule,
+  ScheduledMessageOptions,
+  ScheduleOptions,
+  SchedulePage,
+  SchedulePageOptions,
+  Schedules,
+} from './publishing/schedules.js'
 export { type JobKind, type JobKinds, jobKind } from './queues/job-kinds.js'
 export type { KindHandlers, KindJob, KindQueue } from './queues/kind-queue.js'
 export { Queue, type QueueScheduleOptions, type QueueWorkerInfo } from './queues/queue.js'

@@ -280,7 +280,7 @@ export class PendingRequests {
 
 /** Whether the request changes something and takes a `call`. */
 function isCall(request: BrokerRequest): boolean {
-  if (request.type === PacketType.SCHEDREQ) return request.action !== 'list'
+  if (request.type === PacketType.SCHEDREQ) return request.action !== 'list' && request.action !== 'get'
   if (request.type === PacketType.JOBREQ) return request.action === 'cancel'
   if (request.type === PacketType.QUEUEREQ) return !REPEATABLE_ACTIONS.includes(request.action)
   if (request.type === PacketType.TENANTREQ) return request.change !== null || request.isReset === true

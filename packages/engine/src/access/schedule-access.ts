@@ -8,6 +8,11 @@ export function maySeeSchedule(principal: Principal, { message, user }: Schedule
   return principal.maySee(topic) || mayChangeSchedule(principal, topic, user)
 }
 
+/** The error for a schedule that does not exist, or that the user may not see. */
+export function noSuchSchedule(name: string): GomqError {
+  return new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${JSON.stringify(name.slice(0, 80))}`)
+}
+
 /** Whether the user may change or run a schedule. @param owner  see {@link Schedule.user} */
 export function mayChangeSchedule(principal: Principal, topic: string, owner: string | undefined): boolean {
   return (

@@ -171,9 +171,15 @@ export class Listing {
     this.#groups = groups
   }
 
-  /** All schedules; at most 10,000. */
-  schedules(): Iterable<Schedule> {
-    return this.#context.state.schedules.values()
+  /** See `Schedules.sorted`. There may be a million. */
+  schedules(prefix?: string, after?: string): Generator<Schedule> {
+    return this.#context.state.schedules.sorted(prefix, after)
+  }
+
+  /** The number of schedules that add jobs to a queue, and their names in order. */
+  schedulesOfQueue(group: string): { readonly count: number; readonly names: Generator<string> } {
+    const names = this.#context.state.schedules.namesOfQueue(group)
+    return { count: names.count, names: names.from('') }
   }
 
   schedule(name: string): Schedule | undefined {

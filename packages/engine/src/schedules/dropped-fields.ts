@@ -12,7 +12,7 @@ import type { ScheduleContent } from '../state/delays/schedule-pin.js'
 import { isSameBytes } from './pinned-parts.js'
 import { recordOf } from './scheduled-message.js'
 
-const SETTINGS = ['timeZone', 'missed', 'skipWhileOpen', 'startAt', 'endAt', 'maxRuns'] as const
+const SETTINGS = ['timeZone', 'missed', 'skipWhileOpen', 'startAt', 'endAt', 'maxRuns', 'spreadMs'] as const
 
 /** A payload of null, in MessagePack. */
 const NIL = 0xc0

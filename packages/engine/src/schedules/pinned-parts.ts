@@ -57,5 +57,5 @@ function withParts(base: ScheduleContent, source: ScheduleContent, parts: readon
 }
 
 function fieldsOf(part: SchedulePart): (keyof ScheduleSettings)[] {
-  return part === 'times' ? ['cron', 'timeZone', 'everyMs'] : part === 'message' ? [] : [part]
+  return part === 'times' ? ['cron', 'timeZone', 'everyMs', 'spreadMs'] : part === 'message' ? [] : [part]
 }

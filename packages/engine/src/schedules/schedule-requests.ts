@@ -12,10 +12,11 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { Principal } from '../access/principal.js'
-import { maySeeSchedule, scheduleGuard } from '../access/schedule-access.js'
+import { maySeeSchedule, noSuchSchedule, scheduleGuard } from '../access/schedule-access.js'
 import type { Reply } from '../calls/reply.js'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../context/engine-context.js'
+import { SCHEDULES_READ_PER_TURN } from '../limits.js'
 import type { Schedule } from '../state/delays/schedules.js'
 import type { ScheduleRunner } from './schedule-runner.js'
 import { type AnsweredSchedule, scheduleWarning } from './schedule-warning.js'
@@ -24,6 +25,8 @@ import { type AnsweredSchedule, scheduleWarning } from './schedule-warning.js'
 export class ScheduleRequests {
   readonly #context: EngineContext
   readonly #scheduleRunner: ScheduleRunner
+  /** The lists that need further turns, because their users may see few of the schedules. */
+  readonly #lists: Generator<void>[] = []
 
   constructor(context: EngineContext, scheduleRunner: ScheduleRunner) {
     this.#context = context
@@ -49,11 +52,23 @@ export class ScheduleRequests {
   handle(connection: Connection, packet: SchedreqPacket, nowMs: number): void {
     const { requestId, action, name } = packet
     this.#inOrder(connection, packet, nowMs, (atMs) => {
-      if (action === 'list') return this.#context.send(connection.id, this.#pageAfter(connection, requestId, name))
+      if (action === 'list') return this.#advance(this.#list(connection, packet))
+      if (action === 'get') return this.#sendWithJobs(connection, requestId, [this.#visible(connection, name)])
       this.#once(connection, packet, (reply) =>
         this.#scheduleRunner[action](name, scheduleGuard(this.#principalOf(connection), packet.name), atMs, reply),
       )
     })
+  }
+
+  /** Must be called in each turn that the engine has asked for. */
+  handleWake(): void {
+    const list = this.#lists.shift()
+    if (list !== undefined) this.#advance(list)
+  }
+
+  #advance(list: Generator<void>): void {
+    if (!list.next().done) this.#lists.push(list)
+    if (this.#lists.length > 0) this.#context.turns.wake()
   }
 
   /** Runs a request after the runs that precede it, and sends its refusal. */
@@ -96,26 +111,38 @@ export class ScheduleRequests {
     return { type: PacketType.SCHEDRESP, requestId, schedules: all }
   }
 
-  #pageAfter(connection: Connection, requestId: number, name: string): SchedrespPacket {
-    const [principal, visible] = [this.#principalOf(connection), this.#visibleAfter(connection, name)]
+  /** Sends one page. Clients take an empty one for the end, so it looks on until the page is full. */
+  *#list(connection: Connection, { requestId, name, prefix }: SchedreqPacket): Generator<void> {
+    const principal = this.#principalOf(connection)
+    const page: Schedule[] = []
+    let count = 0
+    for (const schedule of this.#context.state.schedules.sorted(prefix ?? '', name)) {
+      if (maySeeSchedule(principal, schedule) && page.push(schedule) === LISTED_SCHEDULES_MAX) break
+      if (++count % SCHEDULES_READ_PER_TURN > 0) continue
+      yield
+      if (this.#context.connections.get(connection.id) === undefined) return
+    }
+    this.#sendWithJobs(connection, requestId, page)
+  }
+
+  /** @throws GomqError NO_SUCH_SCHEDULE */
+  #visible(connection: Connection, name: string): Schedule {
+    const schedule = this.#context.state.schedules.get(name)
+    if (schedule === undefined || !maySeeSchedule(this.#principalOf(connection), schedule)) throw noSuchSchedule(name)
+    return schedule
+  }
+
+  #sendWithJobs(connection: Connection, requestId: number, visible: readonly Schedule[]): void {
+    const principal = this.#principalOf(connection)
     const answer = this.#answerOf(requestId, visible)
     const schedules = answer.schedules.map((each, i) =>
       isOfQueue(each.topic) && principal.mayRead(each.topic) ? { ...each, message: visible[i]!.message } : each,
     )
-    return { ...answer, schedules }
+    this.#context.send(connection.id, { ...answer, schedules })
   }
 
   #principalOf({ identity }: Connection): Principal {
     return new Principal(this.#context.authorizer, identity)
-  }
-
-  /** One page of the schedules after `name` that the client may see. */
-  #visibleAfter(connection: Connection, name: string): Schedule[] {
-    const principal = this.#principalOf(connection)
-    return [...this.#context.state.schedules.values()]
-      .filter((schedule) => schedule.name > name && maySeeSchedule(principal, schedule))
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
-      .slice(0, LISTED_SCHEDULES_MAX)
   }
 }
 

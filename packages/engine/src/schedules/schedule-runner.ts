@@ -1,5 +1,6 @@
 import {
   completeScheduleSettings,
+  FEATURE_LEVEL_SCHEDULE_SPREAD,
   GomqError,
   type GroupSettingsPart,
   hasJobDefaults,
@@ -16,22 +17,23 @@ import {
   validateScheduleName,
   withJobDefaults,
 } from '@gomq/protocol'
+import { noSuchSchedule } from '../access/schedule-access.js'
 import { mappedReply, type Reply, recordsOf } from '../calls/reply.js'
 import { Deadlines } from '../collections/deadlines.js'
 import type { Connection } from '../connections/connection.js'
 import type { EngineContext } from '../context/engine-context.js'
-import { needLevelOfTraits } from '../context/feature-gate.js'
+import { needFeatureLevel, needLevelOfTraits } from '../context/feature-gate.js'
 import type { ScheduleChanges } from '../groups/operating/group-commands.js'
 import type { JobEnqueuer } from '../jobs/adding/job-enqueuer.js'
 import { newJobId } from '../jobs/adding/job-id.js'
-import { RUN_LATE_MS, RUN_RETRY_MS, SCHEDULES_PER_TURN } from '../limits.js'
+import { RECORDS_PER_BATCH, RUN_LATE_MS, RUN_RETRY_MS, SCHEDULES_PER_TURN, SCHEDULES_READ_PER_TURN } from '../limits.js'
 import type { PublishHandler } from '../publishing/publish-handler.js'
 import type { ScheduleContent } from '../state/delays/schedule-pin.js'
 import type { ScheduleProgress, ScheduleRecord } from '../state/delays/schedule-records.js'
 import type { Schedule } from '../state/delays/schedules.js'
 import { extraBytesOfSchedule } from '../state/delays/schedules.js'
 import { checkJobDefaults, jobDefaultsIn } from '../state/groups/job-defaults.js'
-import { isByWrongClock, type NextRun, RunTimes } from '../time/run-times.js'
+import { delayMsOf, isByWrongClock, type NextRun, RunTimes } from '../time/run-times.js'
 import { CatchUp } from './catch-up.js'
 import { changedFields, droppedFields } from './dropped-fields.js'
 import {
@@ -89,6 +91,10 @@ export class ScheduleRunner {
    * own, so that two pending removals can be told apart.
    */
   readonly #pending = new Map<string, { readonly schedule: Schedule | undefined }>()
+  /** Committed schedules whose last pending record removes them. They have freed their capacity already. */
+  readonly #leaving = new Set<string>()
+  /** The schedules that {@link start} has yet to put into {@link #due}; undefined: none. */
+  #unplanned: Iterator<Schedule> | undefined
   readonly #catchUp: CatchUp
   /** Schedules whose runs cannot be published at the moment. */
   readonly #failing = new Set<string>()
@@ -118,13 +124,8 @@ export class ScheduleRunner {
   start(nowMs: number): void {
     this.#catchUp.handleOutage(nowMs)
     this.#inherited = []
-    for (const schedule of this.#context.state.schedules.values()) {
-      if (!hasNextRun(schedule)) continue
-      const { name, nextMs } = schedule
-      this.#due.set(name, nextMs)
-      if (nextMs > nowMs) this.#inherited.push(name)
-    }
-    if (this.#inherited.length > 0) this.#context.turns.wake()
+    this.#unplanned = this.#context.state.schedules.values()
+    this.#planSome(nowMs)
   }
 
   /**
@@ -156,7 +157,7 @@ export class ScheduleRunner {
     const replaced = known && { ...known, ...(pin === undefined && known.pin?.declared) }
     const settings = withKnownStart(this.#settingsOf(part, replaced?.settings), replaced, nowMs)
     // Invalid settings must cause an error, even if they change nothing.
-    this.#timesOf(settings).first(nowMs)
+    this.#timesOf({ name, settings }).first(nowMs)
     if (isDelayed(batch))
       throw new GomqError(
         'INVALID_ARGUMENT',
@@ -165,6 +166,8 @@ export class ScheduleRunner {
     const topic = this.#port.publishHandler.checkAllowed(connection, batch, undefined, true)
     if (isOfQueue(topic)) validateJobTopic(laneOf(topic), topic)
     needLevelOfTraits(this.#context, topic, nowMs)
+    if (settings.spreadMs !== undefined)
+      needFeatureLevel(this.#context, FEATURE_LEVEL_SCHEDULE_SPREAD, "a schedule's spreadMs", nowMs)
     const wanted = { settings, message: scheduledMessage(batch, this.#context.options.crc32) }
     if (known !== undefined) mayPublish(topicOf(known.message), known.user)
     if (known !== undefined && settings.version < known.settings.version) return this.#whenSettled(name, onCommitted)
@@ -223,21 +226,22 @@ export class ScheduleRunner {
       Number(known === undefined),
       extraBytesOfSchedule({ name, ...content }) - extraBytesOfSchedule(known),
     )
-    const firstMs = this.#timesOf(settings).first(nowMs)
+    const times = this.#timesOf({ name, settings })
+    const firstMs = times.first(nowMs)
     reserve.bookSchedule(message.byteLength + (pin?.declared.message.byteLength ?? 0))
     const { lastMs, nextMs, publishedMs, offset } = known ?? NEW_PROGRESS
-    const isSameTimes = known !== undefined && hasTimesOf(known.settings, settings)
     // Processes that start together each give their own "now". The second must not take away the first run.
     const isFirstDue =
       known !== undefined && publishedMs === null && hasNextRun(known) && Math.max(nextMs, firstMs) <= nowMs
+    const movedMs = known && movedMsOf(known, settings)
     // Changing a schedule does not shift its runs. One that had ended has missed none.
     const next =
-      isSameTimes && hasNextRun({ ...known, isPaused: false })
-        ? { lastMs, nextMs }
+      movedMs !== undefined && hasNextRun({ ...known!, isPaused: false })
+        ? { lastMs: lastMs + movedMs, nextMs: nextMs + movedMs }
         : !known || isFirstDue
           ? { lastMs: Math.min(nowMs, firstMs - 1), nextMs: firstMs }
-          : { lastMs, nextMs: this.#timesOf(settings).next(lastMs, nowMs) }
-    const change = known && { expectsRuns: !isSameTimes || !isSameBytes(known.message, message) }
+          : { lastMs, nextMs: times.next(lastMs, nowMs) }
+    const change = known && { expectsRuns: movedMs !== 0 || !isSameBytes(known.message, message) }
     const isPaused = known?.isPaused ?? false
     const runCount = known?.runCount ?? (settings.maxRuns === undefined ? undefined : 0)
     this.#append(
@@ -276,7 +280,7 @@ export class ScheduleRunner {
   resume(name: string, mayPublish: MayPublish, nowMs: number, onCommitted?: Reply<Schedule>): void {
     const schedule = this.#of(name, mayPublish)
     if (!schedule.isPaused) return this.#whenSettled(name, onCommitted)
-    const nextMs = this.#timesOf(schedule.settings).next(schedule.lastMs, nowMs)
+    const nextMs = this.#timesOf(schedule).next(schedule.lastMs, nowMs)
     this.#append({ kind: 'schedule', ...schedule, isPaused: false, nextMs }, nowMs, onCommitted)
   }
 
@@ -295,17 +299,22 @@ export class ScheduleRunner {
     this.#append({ kind: 'removeSchedule', name }, nowMs, onCommitted)
   }
 
-  /** Removes the schedules that add jobs to a queue. The caller must append the records at once. */
+  /** Removes one batch of the schedules that add jobs to a queue. The caller must append the records at once. */
   removeOfQueue(group: string): ScheduleChanges {
-    const names = new Set(this.#pending.keys())
-    for (const { name } of this.#context.state.schedules.values()) names.add(name)
-    const records = [...names].flatMap((name): ScheduleRecord[] => {
+    const names = new Set<string>()
+    for (const name of Iterator.concat(
+      this.#pending.keys(),
+      this.#context.state.schedules.namesOfQueue(group).from(''),
+    )) {
       const schedule = this.#find(name)
-      return schedule && laneOf(topicOf(schedule.message)) === group ? [{ kind: 'removeSchedule', name }] : []
-    })
+      if (schedule && laneOf(topicOf(schedule.message)) === group) names.add(name)
+      if (names.size === RECORDS_PER_BATCH) break
+    }
+    const records = [...names].map((name): ScheduleRecord => ({ kind: 'removeSchedule', name }))
     const expected = records.map((record) => this.#expect(record))
     return {
       records,
+      mayHaveMore: records.length === RECORDS_PER_BATCH,
       handleCommitted: () => {
         for (const { settle } of expected) settle()
         this.#runDeferred(this.#context.delivery.nowMs)
@@ -338,15 +347,32 @@ export class ScheduleRunner {
 
   handleWake(nowMs: number): void {
     this.handleTick(nowMs)
-    for (const name of this.#inherited.splice(0, SCHEDULES_PER_TURN)) this.#computeAnew(name, nowMs)
+    // Runs that are due must not wait for the calendar.
+    if (this.#unplanned !== undefined) return this.#planSome(nowMs)
+    for (const name of this.#inherited.splice(-SCHEDULES_PER_TURN)) this.#computeAnew(name, nowMs)
     if (this.#inherited.length > 0) this.#context.turns.wake()
   }
 
   /** Forgets the pending changes. Called when this broker is no longer the leader. */
   clear(): void {
     this.#pending.clear()
+    this.#leaving.clear()
+    this.#unplanned = undefined
     this.#deferred = []
     this.#inherited = []
+  }
+
+  #planSome(nowMs: number): void {
+    for (let left = SCHEDULES_READ_PER_TURN; left > 0 && this.#unplanned !== undefined; left--) {
+      const { done, value: schedule } = this.#unplanned.next()
+      if (done) this.#unplanned = undefined
+      // The commit of a pending record sets the due time.
+      else if (hasNextRun(schedule) && !this.#pending.has(schedule.name)) {
+        this.#due.set(schedule.name, schedule.nextMs)
+        if (schedule.nextMs > nowMs) this.#inherited.push(schedule.name)
+      }
+    }
+    if (this.#unplanned !== undefined || this.#inherited.length > 0) this.#context.turns.wake()
   }
 
   #runDue(name: string, nowMs: number): void {
@@ -360,7 +386,7 @@ export class ScheduleRunner {
         this.#due.set(name, nowMs + 1)
         return this.#context.turns.wake()
       }
-      const times = this.#timesOf(settings)
+      const times = this.#timesOf(schedule)
       const isEach = this.#catchUp.isEach(name, settings, firstMs, isOpen)
       const endMs = this.#catchUp.endMs(firstMs, nowMs)
       const dueMs = isEach ? firstMs : times.latest(firstMs, Math.min(endMs, settings.endAt ?? endMs))
@@ -451,7 +477,7 @@ export class ScheduleRunner {
     const wasWrong = isByWrongClock(schedule.lastMs, nowMs)
     const lastMs = wasWrong ? nowMs : schedule.lastMs
     try {
-      const times = this.#timesOf(schedule.settings)
+      const times = this.#timesOf(schedule)
       const nextMs = wasWrong ? times.next(lastMs, nowMs) : times.nextInstead(schedule.nextMs, lastMs, nowMs)
       if (nextMs !== schedule.nextMs)
         this.#append({ kind: 'scheduleRun', name, ...progressOf(schedule), lastMs, nextMs }, nowMs)
@@ -493,9 +519,12 @@ export class ScheduleRunner {
     const pending = { schedule: kind === 'removeSchedule' ? undefined : changed }
     this.#pending.set(name, pending)
     this.#due.delete(name)
+    if (kind === 'removeSchedule' && this.#context.state.schedules.get(name) !== undefined) this.#leaving.add(name)
+    else this.#leaving.delete(name)
     const settle = () => {
       if (this.#pending.get(name) !== pending) return
       this.#pending.delete(name)
+      this.#leaving.delete(name)
       const schedule = this.#context.state.schedules.get(name)
       if (schedule !== undefined && hasNextRun(schedule)) this.#setDue(schedule)
     }
@@ -529,8 +558,7 @@ export class ScheduleRunner {
   /** @throws GomqError NO_SUCH_SCHEDULE, NOT_AUTHORIZED */
   #of(name: string, mayPublish: MayPublish): Schedule {
     const schedule = this.#find(name)
-    if (schedule === undefined)
-      throw new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${JSON.stringify(name.slice(0, 80))}`)
+    if (schedule === undefined) throw noSuchSchedule(name)
     mayPublish(topicOf(schedule.message), schedule.user)
     return schedule
   }
@@ -547,17 +575,13 @@ export class ScheduleRunner {
     }
   }
 
-  #timesOf(settings: ScheduleSettings): RunTimes {
-    return new RunTimes(settings, this.#context.options.nextRun ?? NO_CALENDAR)
+  #timesOf({ name, settings }: Pick<Schedule, 'name' | 'settings'>): RunTimes {
+    return new RunTimes(name, settings, this.#context.options.nextRun ?? NO_CALENDAR)
   }
 
   #checkCapacity(count: number, extraBytes: number): void {
     if (count === 0 && extraBytes <= 0) return
-    // Schedules whose removal is pending have freed capacity already.
-    let leaving = 0
-    for (const [name, { schedule }] of this.#pending)
-      if (schedule === undefined && this.#context.state.schedules.get(name) !== undefined) leaving++
-    const refusal = this.#context.budget.capacities.schedules.book(null, { count, extraBytes }, -leaving)
+    const refusal = this.#context.budget.capacities.schedules.book(null, { count, extraBytes }, -this.#leaving.size)
     if (refusal !== undefined) throw refusal
   }
 }
@@ -595,8 +619,16 @@ function storedDefaultsOf(topic: string, settings: GroupSettingsPart): string | 
   return hasJobDefaults(stored) ? stored : undefined
 }
 
-function hasTimesOf(known: ScheduleSettings, { cron, timeZone, everyMs, startAt }: ScheduleSettings): boolean {
-  return known.cron === cron && known.timeZone === timeZone && known.everyMs === everyMs && known.startAt === startAt
+/**
+ * How far new settings move all runs of a schedule; undefined: it gets other runs. So a new spread neither repeats nor
+ * skips the run of a cron expression.
+ */
+function movedMsOf({ name, settings: known }: Schedule, settings: ScheduleSettings): number | undefined {
+  const { cron, timeZone, everyMs, startAt, spreadMs } = settings
+  if (known.cron !== cron || known.timeZone !== timeZone || known.everyMs !== everyMs || known.startAt !== startAt)
+    return undefined
+  if (known.spreadMs === spreadMs) return 0
+  return cron === null ? undefined : delayMsOf(name, settings) - delayMsOf(name, known)
 }
 
 function isLike(one: ScheduleContent, other: ScheduleContent): boolean {

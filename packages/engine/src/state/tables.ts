@@ -7,7 +7,6 @@ import {
   JOBS_MAX,
   PRODUCERS_LIMIT,
   RETAINED_TOPICS_MAX,
-  SCHEDULES_MAX,
   SESSIONS_MAX,
 } from '../limits.js'
 import { ENDED_JOB_BYTES } from './jobs/job-usage.js'
@@ -149,9 +148,10 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
   },
   schedules: {
     what: 'schedules',
-    share: 0.15,
-    entryBytes: 3_000,
-    countMax: SCHEDULES_MAX,
+    share: 0.5,
+    // With the outcomes and offsets of its last runs. A new schedule takes a quarter of that.
+    entryBytes: 4_000,
+    countMax: Number.POSITIVE_INFINITY,
     option: '--schedules-max',
     advice: 'remove one first',
   },

@@ -1,5 +1,6 @@
 import type { ScheduleSettings } from '@gomq/protocol'
 import { RUN_LATE_MS } from '../limits.js'
+import { sipHash } from '../state/producers/sip-hash.js'
 
 /**
  * Computes the next time after `afterMs` at which a cron expression is due in a time zone, in ms since 1970. The engine
@@ -32,14 +33,27 @@ export function isByWrongClock(pastMs: number, nowMs: number): boolean {
   return pastMs > nowMs + AHEAD_MS_MAX
 }
 
+const SPREAD_SEED = new Int32Array(4)
+
+/** How much later than its times say a schedule runs. Every release must compute the same, or an upgrade moves runs. */
+export function delayMsOf(name: string, { spreadMs }: ScheduleSettings): number {
+  if (spreadMs === undefined) return 0
+  const digest = new Int32Array(4)
+  sipHash(SPREAD_SEED, name, digest)
+  return Math.floor(((digest[0]! >>> 0) / 2 ** 32) * spreadMs)
+}
+
 /** The times at which a schedule runs. */
 export class RunTimes {
   readonly #settings: ScheduleSettings
+  readonly #delayMs: number
   readonly #nextRun: NextRun
 
-  constructor(settings: ScheduleSettings, nextRun: NextRun) {
+  constructor(name: string, settings: ScheduleSettings, nextRun: NextRun) {
+    const delayMs = delayMsOf(name, settings)
     this.#settings = settings
-    this.#nextRun = nextRun
+    this.#delayMs = delayMs
+    this.#nextRun = (cron, timeZone, afterMs) => nextRun(cron, timeZone, afterMs - delayMs) + delayMs
   }
 
   /** The first run of a new schedule. A start that has only just passed meant "now" when the request was made. */
@@ -54,14 +68,14 @@ export class RunTimes {
   /**
    * The first run after both `lastMs` and `nowMs`. If the clock was set back, the last run may be in the future; then
    * no run is repeated. If it is more than a day ahead, the clock was wrong before, and only `nowMs` counts.
-   * @param lastMs  time of a run, from which intervals are counted without `startAt`
+   * @param lastMs  time of a run, from which intervals are counted without `startAt` and `spreadMs`
    */
   next(lastMs: number, nowMs: number): number {
-    const { cron, timeZone, everyMs, startAt } = this.#settings
+    const { cron, timeZone, everyMs, startAt, spreadMs } = this.#settings
     const startMs = isByWrongClock(lastMs, nowMs) ? nowMs : lastMs
     const afterMs = Math.max(startMs, nowMs, (startAt ?? 0) - 1)
     if (everyMs === null) return this.#nextRun(cron!, timeZone!, afterMs)
-    const originMs = startAt ?? startMs
+    const originMs = (startAt ?? (spreadMs === undefined ? startMs : 0)) + this.#delayMs
     return originMs + everyMs * (Math.floor((afterMs - originMs) / everyMs) + 1)
   }
 

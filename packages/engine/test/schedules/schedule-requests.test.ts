@@ -1,5 +1,6 @@
 import { GomqError, type Packet, PacketType, type SchedreqPacket, type SchedrespPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
+import { SCHEDULES_READ_PER_TURN } from '../../src/limits.js'
 import { batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
 
@@ -39,6 +40,22 @@ test('a list contains the schedules of topics that the user may publish to or re
   expect(ask(bench, 0, 'list', 'of a')).toEqual(['of b'])
   expect(ask(bench, 1, 'list')).toEqual(['of a'])
   expect(ask(bench, 2, 'list')).toEqual(['of a'])
+})
+
+test('get does not tell a hidden schedule from a missing one', () => {
+  const bench = benchWithUsers()
+  const answers = ['of a', 'of b', 'of c'].map((name) => ask(bench, 2, 'get', name))
+  expect(answers).toEqual([['of a'], 'NO_SUCH_SCHEDULE', 'NO_SUCH_SCHEDULE'])
+})
+
+test('lists pass hidden schedules in several turns, because a client of 0.13.0 stops at an empty page', () => {
+  const bench = benchWithUsers()
+  for (let i = 0; i < 3 * SCHEDULES_READ_PER_TURN; i++) bench.packet(0, putting(`hidden ${i}`, 'b'))
+  bench.commitAll()
+  for (const id of [1, 2]) bench.packet(id, { type: PacketType.SCHEDREQ, requestId: 8, action: 'list', name: '' })
+  expect(bench.take(1)).toEqual([])
+  bench.commitAll()
+  for (const id of [1, 2]) expect(bench.take(id)).toMatchObject([{ schedules: [{ name: 'of a' }] }])
 })
 
 test.each(['pause', 'resume', 'run', 'remove'] as const)(

@@ -13,6 +13,7 @@ import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { allowAll } from '../../src/access/authorizer.js'
 import { Principal } from '../../src/access/principal.js'
+import { RECORDS_PER_BATCH, SCHEDULES_READ_PER_TURN } from '../../src/limits.js'
 import { type ControlRecord, encodeControlBatch } from '../../src/state/control-record.js'
 import type { Schedule } from '../../src/state/delays/schedules.js'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
@@ -606,4 +607,81 @@ test('a program that gives now as its start does not put off the runs of a pinne
   )
   b.pass(10 * MINUTE_MS)
   expect(declare().nextMs).toBe(START_MS + HOUR_MS)
+})
+
+describe('a spread', () => {
+  const SPREAD = { cron: '@hourly', spreadMs: HOUR_MS }
+  const hoursOf = (b: ScheduleBench) => b.runMinutes().map((minutes) => Math.floor(minutes / 60))
+
+  test('needs level 13, and survives a snapshot', () => {
+    const b = new ScheduleBench()
+    expect(b.keep('s', { ...SPREAD, spreadMs: 0 }).settings).not.toHaveProperty('spreadMs')
+    expect(b.engine.stats['featureLevel']).toBeLessThan(13)
+    const { settings, nextMs } = b.keep('s', SPREAD)
+    expect(b.engine.stats['featureLevel']).toBe(13)
+    b.takeSnapshot()
+    b.crash()
+    expect(b.schedule('s')).toMatchObject({ settings, nextMs })
+    expect(b.refusalOf(() => b.put('s', { ...SPREAD, spreadMs: DAY_MS + 1 }))).toBe('INVALID_ARGUMENT')
+  })
+
+  test('that is added or removed neither repeats nor skips a run, also under a new leader', () => {
+    const b = new ScheduleBench()
+    b.keep('s', { cron: '@hourly' })
+    b.pass(HOUR_MS + 1)
+    b.keep('s', SPREAD)
+    b.crash()
+    b.pass(2 * HOUR_MS)
+    expect(hoursOf(b)).toEqual([1, 2])
+    expect(b.runMinutes()[1]).toBeGreaterThan(120)
+    b.keep('s', { cron: '@hourly' })
+    b.pass(HOUR_MS)
+    expect(hoursOf(b)).toEqual([1, 2, 3, 4])
+  })
+})
+
+describe('with more schedules than one turn takes', () => {
+  function benchWith(count: number, topic = 'jobs/report'): ScheduleBench {
+    const b = new ScheduleBench()
+    const wanted = { settings: { everyMs: HOUR_MS }, message: batchOf(topic, ['go'], { qos: 1 }) }
+    for (let i = 0; i < count; i++)
+      b.engine.commands.schedules.put({ name: `s${i}`, ...wanted }, undefined, anywhere, b.nowMs)
+    b.commitAll()
+    return b
+  }
+
+  test('a new leader runs each once, except one that is paused while it plans them', () => {
+    const count = 2 * SCHEDULES_READ_PER_TURN + 1
+    const b = benchWith(count)
+    b.crash({ commits: false })
+    b.commit(b.log.length)
+    b.engine.commands.schedules.pause(`s${count - 1}`, anywhere, b.nowMs)
+    b.commitAll()
+    b.pass(HOUR_MS)
+    expect(b.runs()).toHaveLength(count - 1)
+  })
+
+  test('a queue is deleted after its schedules, which go in batches', () => {
+    const b = benchWith(2 * RECORDS_PER_BATCH + 1, jobTopicOf(QUEUE, {}))
+    b.engine.commands.groups.useQueue(QUEUE, {}, new Principal(allowAll, { user: null }), b.nowMs)
+    b.keep('s0', { everyMs: HOUR_MS })
+    const counts: number[] = []
+    let isDeleted = false
+    b.engine.commands.groups.remove(QUEUE, b.nowMs, () => void (isDeleted = true))
+    while (!isDeleted && counts.length < 9) {
+      b.commit(b.log.length)
+      counts.push(b.engine.listing.schedulesOfQueue(QUEUE).count)
+    }
+    expect(counts).toEqual([RECORDS_PER_BATCH, 0, 0])
+    expect([...b.engine.listing.schedules()].map(({ name }) => name)).toEqual(['s0'])
+    expect([...b.engine.listing.groupNames()]).toEqual([])
+  })
+})
+
+test('a removal frees the capacity of a schedule at once, and only once', () => {
+  const b = new ScheduleBench({ schedulesMax: 1 })
+  b.keep('old', { everyMs: HOUR_MS })
+  b.engine.commands.schedules.remove('old', anywhere, b.nowMs)
+  b.keep('new', { everyMs: HOUR_MS })
+  expect(b.refusalOf(() => b.put('third', { everyMs: HOUR_MS }))).toBe('LIMIT_EXCEEDED')
 })

@@ -25,15 +25,17 @@ export interface SchedulePacket {
   readonly queueSettings?: GroupSettingsPart | null | undefined
 }
 
-/** Lists schedules, or changes one. */
+/** Lists schedules, or reads or changes one. */
 export interface SchedreqPacket {
   readonly type: typeof PacketType.SCHEDREQ
   readonly requestId: number
-  readonly action: 'list' | 'pause' | 'resume' | 'run' | 'remove'
+  readonly action: 'list' | 'pause' | 'resume' | 'run' | 'remove' | 'get'
   /** Name of the schedule. For `list`: only schedules whose names sort after it are returned. */
   readonly name: string
   /** Makes the request safe to send again. */
   readonly call?: Call | null | undefined
+  /** For `list`: only schedules whose names begin with it are returned. */
+  readonly prefix?: string | null | undefined
 }
 
 /** A schedule in a list. */
@@ -52,13 +54,14 @@ export interface ListedSchedule {
   readonly warning?: string
   /** The runs that count towards `maxRuns`. Missing if the schedule never had that setting. */
   readonly runCount?: number
-  /** A batch with the job that it adds. Only in lists, for a queue that the user may read. */
+  /** A batch with the job that it adds. Only for `list` and `get`, and a queue that the user may read. */
   readonly message?: Uint8Array
 }
 
 /**
  * The answer to SCHEDULE and SCHEDREQ, sent when the change has committed. It contains the current schedule or, after
- * `remove`, the removed one. For `list` it contains the schedules that the client may see, sorted by name.
+ * `remove`, the removed one. For `list` it contains the schedules that the client may see, sorted by name;
+ * fewer than 100 only at the end.
  */
 export interface SchedrespPacket {
   readonly type: typeof PacketType.SCHEDRESP
@@ -70,7 +73,7 @@ const name = text(SCHEDULE_NAME_BYTES_MAX)
 
 const settings: Field<ScheduleSettingsPart> = {
   description:
-    '[cron, time zone, interval in ms, missed, skip while open, version, [start in ms, end in ms, most runs] if any], each nil if it is not given',
+    '[cron, time zone, interval in ms, missed, skip while open, version, [start in ms, end in ms, most runs, spread in ms] if any], each nil if it is not given',
   encode: toScheduleFields,
   // The settings are checked later, as a whole.
   decode: (value, where) =>
@@ -130,9 +133,10 @@ export const SCHEDREQ: PacketTable<SchedreqPacket> = {
   name: 'SCHEDREQ',
   fields: {
     requestId: u32,
-    action: oneOf('list', 'pause', 'resume', 'run', 'remove'),
+    action: oneOf('list', 'pause', 'resume', 'run', 'remove', 'get'),
     name,
     call: addedLater(callField),
+    prefix: addedLater(name),
   },
 }
 

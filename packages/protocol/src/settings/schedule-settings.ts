@@ -2,6 +2,7 @@ import {
   SCHEDULE_EVERY_MS_MAX,
   SCHEDULE_EVERY_MS_MIN,
   SCHEDULE_NAME_BYTES_MAX,
+  SCHEDULE_SPREAD_MS_MAX,
   SCHEDULE_TEXT_LENGTH_MAX,
 } from '../limits.js'
 import { refuse } from '../refuse.js'
@@ -40,6 +41,8 @@ export interface ScheduleSettings {
   readonly endAt?: number
   /** The schedule ends after this many runs. Skipped runs and runs by hand do not count. */
   readonly maxRuns?: number
+  /** All runs come later by one fixed time below this, which follows from the schedule's name. Up to a day. */
+  readonly spreadMs?: number
 }
 
 /** Some settings of a schedule. A missing, null or undefined setting is not specified. */
@@ -55,8 +58,8 @@ const FIELDS = [
   'version',
 ] as const satisfies readonly (keyof ScheduleSettings)[]
 
-/** The settings that bound the runs. They follow the others as one array, which is missing if there is none. */
-const BOUNDS = ['startAt', 'endAt', 'maxRuns'] as const
+/** The optional settings. They follow the others as one array, which is missing if there is none. */
+const OPTIONAL = ['startAt', 'endAt', 'maxRuns', 'spreadMs'] as const
 
 /** The last millisecond of the year 9999. */
 const TIME_MS_MAX = 253_402_300_799_999
@@ -103,13 +106,17 @@ export function completeScheduleSettings(part: ScheduleSettingsPart): ScheduleSe
   for (const [name, text] of Object.entries({ cron, timeZone, skipWhileOpen })) if (text !== null) checkText(name, text)
   if (!isWithin(version, 0, Number.MAX_SAFE_INTEGER))
     refuse(`version is ${shown(version)}; it must be a whole number from 0, greater for newer programs`)
-  const { startAt, endAt, maxRuns } = part
+  const { startAt, endAt, maxRuns, spreadMs } = part
   for (const [name, ms] of Object.entries({ startAt, endAt }))
     if (ms != null && !isWithin(ms, 0, TIME_MS_MAX))
       refuse(`${name} is ${shown(ms)}; it must be a time before the year 10000, in milliseconds since 1970`)
   if (startAt != null && endAt != null && endAt < startAt) refuse('endAt is before startAt; swap them')
   if (maxRuns != null && !isWithin(maxRuns, 1, Number.MAX_SAFE_INTEGER))
     refuse(`maxRuns is ${shown(maxRuns)}; it must be a whole number from 1, or be left out for no limit`)
+  if (spreadMs != null && !isWithin(spreadMs, 0, SCHEDULE_SPREAD_MS_MAX))
+    refuse(
+      `spreadMs is ${shown(spreadMs)}; it must be a whole number of milliseconds from 0 to ${SCHEDULE_SPREAD_MS_MAX}, which is a day`,
+    )
   return {
     cron: cron?.trim().replace(/\s+/g, ' ') ?? null,
     timeZone: cron === null ? null : (timeZone?.trim() ?? 'UTC'),
@@ -117,13 +124,8 @@ export function completeScheduleSettings(part: ScheduleSettingsPart): ScheduleSe
     missed,
     skipWhileOpen,
     version,
-    ...boundsOf([startAt, endAt, maxRuns]),
+    ...optionalOf([startAt, endAt, maxRuns, spreadMs || null]),
   }
-}
-
-/** Whether a schedule has a start, an end or a number of runs. */
-export function isBounded(part: ScheduleSettingsPart): boolean {
-  return BOUNDS.some((field) => part[field] != null)
 }
 
 interface RunningSchedule {
@@ -147,7 +149,8 @@ export function ignoredChange(version: number, storedVersion: number): string | 
 /** Encodes settings for the wire and the disk. Settings that are not specified become null. */
 export function toScheduleFields(part: ScheduleSettingsPart): unknown[] {
   const fields = FIELDS.map((field) => part[field] ?? null)
-  return isBounded(part) ? [...fields, BOUNDS.map((field) => part[field] ?? null)] : fields
+  const optional = OPTIONAL.map((field) => part[field] ?? null)
+  return optional.some((value) => value !== null) ? [...fields, optional] : fields
 }
 
 /**
@@ -155,13 +158,13 @@ export function toScheduleFields(part: ScheduleSettingsPart): unknown[] {
  * Additional fields come from later versions and are ignored.
  */
 export function fromScheduleFields(values: readonly unknown[]): ScheduleSettingsPart {
-  const bounds = values[FIELDS.length]
+  const optional = values[FIELDS.length]
   const fields = Object.fromEntries(FIELDS.map((field, i) => [field, values[i] ?? null]))
-  return Array.isArray(bounds) ? { ...fields, ...boundsOf(bounds) } : fields
+  return Array.isArray(optional) ? { ...fields, ...optionalOf(optional) } : fields
 }
 
-function boundsOf(values: readonly unknown[]): Pick<ScheduleSettings, (typeof BOUNDS)[number]> {
-  return Object.fromEntries(BOUNDS.map((field, i) => [field, values[i]]).filter(([, value]) => value != null))
+function optionalOf(values: readonly unknown[]): Pick<ScheduleSettings, (typeof OPTIONAL)[number]> {
+  return Object.fromEntries(OPTIONAL.map((field, i) => [field, values[i]]).filter(([, value]) => value != null))
 }
 
 function checkText(name: string, text: string): void {
@@ -180,7 +183,7 @@ export const RUN_OUTCOMES = ['open', 'done', 'dead', 'cancelled', 'published', '
 /** `open`, `done`, `dead` or `cancelled` for a job of a queue, `published` for a message of a topic, or `skipped`. */
 export type RunOutcome = (typeof RUN_OUTCOMES)[number]
 
-/** The parts of a schedule that can be pinned. `times` is `cron`, `timeZone` and `everyMs`. */
+/** The parts of a schedule that can be pinned. `times` is `cron`, `timeZone`, `everyMs` and `spreadMs`. */
 export const SCHEDULE_PARTS = ['times', 'missed', 'skipWhileOpen', 'startAt', 'endAt', 'maxRuns', 'message'] as const
 
 /** One of {@link SCHEDULE_PARTS}. */

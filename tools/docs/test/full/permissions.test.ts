@@ -117,6 +117,7 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'groups discard': { line: 'groups discard g', before: group },
   'groups delete': { line: 'groups delete g', before: group },
   schedules: { line: 'schedules', before: schedule, shown: '' },
+  'schedules show': { line: 'schedules show s', before: schedule },
   'schedules set': { line: 'schedules set s a m --every 1h' },
   'schedules unpin': { line: 'schedules unpin s', before: ['schedules set s a m --every 1h --pin'] },
   'schedules pause': { line: 'schedules pause s', before: schedule },

@@ -33,7 +33,8 @@ type MessageEdit = Pick<
 
 /** The parts of a schedule that an edit gives. */
 export function editedParts(edit: Edit): SchedulePart[] {
-  const given = { ...edit, times: edit.cron ?? edit.everyMs ?? edit.timeZone, message: edit.body }
+  const times = [edit.cron, edit.everyMs, edit.timeZone, edit.spreadMs].find((value) => value !== undefined)
+  const given = { ...edit, times, message: edit.body }
   return SCHEDULE_PARTS.filter((part) => given[part] !== undefined)
 }
 

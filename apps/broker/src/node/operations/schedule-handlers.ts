@@ -1,9 +1,8 @@
 import { type CheckedInputOf, refuse, type ScheduleDetails } from '@gomq/api'
 import type { Schedule } from '@gomq/engine'
-import { type AnsweredSchedule, mayChangeSchedule, maySeeSchedule, scheduleGuard } from '@gomq/engine'
+import { type AnsweredSchedule, mayChangeSchedule, maySeeSchedule, noSuchSchedule, scheduleGuard } from '@gomq/engine'
 import {
   completeGroupSettings,
-  GomqError,
   groupOfQueue,
   hasNextRun,
   ignoredChange,
@@ -22,7 +21,8 @@ import type { Broker } from '../../broker.js'
 import { authorOf } from './given-by.js'
 import { ignoredSettingsWarning } from './groups/unapplied-warning.js'
 import type { Handlers } from './handler.js'
-import { answerPage, nameOf, sortedAbove } from './listing-page.js'
+import { answerPage, nameOf } from './listing-page.js'
+import { LongWork } from './long-work.js'
 import { messageJson } from './messages/message-json.js'
 import { checkPublisher, parsePublish, toBatch } from './messages/publish-request.js'
 import { storedRecords } from './messages/stored-records.js'
@@ -48,18 +48,23 @@ export function scheduleHandlers(
       return answer
     }
   return {
-    listSchedules: ({ name: only, message, after, limit }, { requester, hold }) =>
-      answerPage(limit, hold, nameOf, () => {
+    listSchedules: ({ name, queue, contains = '', message, after, limit }, { requester, hold }) =>
+      answerPage(limit, hold, nameOf, async (countMax) => {
         const isVisible = (schedule: Schedule) => maySeeSchedule(requester, schedule)
-        const found =
-          only === undefined
-            ? sortedAbove([...broker.listing.schedules()].filter(isVisible), after, nameOf)
-            : [scheduleOf(broker, only, isVisible)]
-        return found.map((each) => {
-          const json = { ...scheduleJson(broker, each, requester), lastRuns: lastRunsOf(broker, each, requester) }
-          if (only === undefined || !message || !requester.mayRead(json.topic)) return json
-          return { ...json, message: { ...messageJson(each.message, storedRecords(each.message), 0), offset: -1 } }
-        })
+        if (name !== undefined) {
+          const one = scheduleOf(broker, queue === undefined ? name : scheduleOfQueue(queue, name), isVisible)
+          const json = listedJson(broker, one, requester)
+          if (!message || !requester.mayRead(json.topic)) return [json]
+          return [{ ...json, message: { ...messageJson(one.message, storedRecords(one.message), 0), offset: -1 } }]
+        }
+        const [work, text] = [new LongWork(), contains.toLowerCase()]
+        const found: ScheduleDetails[] = []
+        for (const each of broker.listing.schedules(queue && `${queue}#`, after)) {
+          if (each.name.toLowerCase().includes(text) && isVisible(each)) found.push(listedJson(broker, each, requester))
+          if (found.length === countMax) break
+          if (work.isPauseDue) await work.pause()
+        }
+        return found
       }),
 
     setSchedule: async ({ pin: isPinning, settings: given, ifExists, ...input }, caller) => {
@@ -67,9 +72,10 @@ export function scheduleHandlers(
       if (given && input.queue === undefined) refuse('only a queue takes settings; give queue in place of topic')
       const queueSettings = given && withZeroForNone(given)
       const pin = isPinning ? { parts: SCHEDULE_PARTS, by: authorOf(caller) } : undefined
-      const { name, cron, timeZone, everyMs, missed, skipWhileOpen, version, startAt, endAt, maxRuns, ...content } =
+      const { name, cron, timeZone, everyMs, spreadMs, missed, skipWhileOpen, version, ...rest } =
         withQueueResolved(input)
-      const settings = { cron, timeZone, everyMs, missed, skipWhileOpen, version, startAt, endAt, maxRuns }
+      const { startAt, endAt, maxRuns, ...content } = rest
+      const settings = { cron, timeZone, everyMs, spreadMs, missed, skipWhileOpen, version, startAt, endAt, maxRuns }
       const publish = parsePublish({ body: ifExists === 'merge' ? '' : null, ...content }, messageBytesMax)
       checkPublisher(requester, publish, broker.users)
       const group = laneOf(publish.topic)
@@ -169,7 +175,11 @@ function passedRuns(broker: Broker): Promise<unknown> {
 function scheduleOf(broker: Broker, name: string, isVisible: (schedule: Schedule) => boolean = () => true): Schedule {
   const schedule = broker.listing.schedule(name)
   if (schedule !== undefined && isVisible(schedule)) return schedule
-  throw new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${JSON.stringify(name.slice(0, 80))}`)
+  throw noSuchSchedule(name)
+}
+
+function listedJson(broker: Broker, schedule: Schedule, requester: Requester): ScheduleDetails {
+  return { ...scheduleJson(broker, schedule, requester), lastRuns: lastRunsOf(broker, schedule, requester) }
 }
 
 /** Only lists have them: the answer to a change is stored before its own run is among them. */

@@ -33,6 +33,29 @@ test('PUT creates a schedule that survives a restart, GET shows it, and DELETE r
   })
 })
 
+test('a list can be narrowed to a queue, and to a text in the name', async () => {
+  const broker = await startBroker()
+  for (const queue of ['a', 'a/b', 'b'])
+    for (const name of ['Acme', 'globex']) await put(broker, PATH, { queue, name, everyMs: '1h' })
+  const namesOf = async (query: string) =>
+    ((await get(broker, `${PATH}?${query}`)).json['items'] as { name: string }[]).map(({ name }) => name)
+  expect(await namesOf('queue=a')).toEqual(['a#Acme', 'a#globex'])
+  expect(await namesOf('queue=a&after=a%23Acme')).toEqual(['a#globex'])
+  expect(await namesOf('queue=b&after=a')).toEqual(['b#Acme', 'b#globex'])
+  expect(await namesOf('queue=b&name=Acme')).toEqual(['b#Acme'])
+  expect(await namesOf('contains=aCM&limit=2')).toEqual(['a#Acme', 'a/b#Acme'])
+})
+
+test('a merge keeps the spread, and an edit that removes it pins the times', async () => {
+  const broker = await startBroker()
+  await put(broker, PATH, { ...NIGHTLY, spreadMs: '1h' })
+  const merged = await put(broker, PATH, { ...NIGHTLY, cron: '0 3 * * *', ifExists: 'merge' })
+  expect(merged.json).toMatchObject({ spreadMs: 3_600_000 })
+  await put(broker, `${PATH}/edit`, { name: 'nightly', spreadMs: null })
+  const { json } = await put(broker, PATH, { ...NIGHTLY, spreadMs: '1h' })
+  expect([json['spreadMs'], json['pin']]).toMatchObject([undefined, { parts: ['times'] }])
+})
+
 test('a schedule can be paused, resumed and run on demand', async () => {
   const broker = await startBroker()
   await put(broker, PATH, NIGHTLY)

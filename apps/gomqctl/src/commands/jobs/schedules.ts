@@ -1,15 +1,17 @@
-import { durationText, type ScheduleDetails } from '@gomq/api'
+import { durationText, type ScheduleDetails, type ScheduleFilter } from '@gomq/api'
 import { GomqError } from '@gomq/client'
 import { ignoredChange, scheduleOfQueue } from '@gomq/protocol'
 import { type Command, Option } from 'commander'
+import { pagesOf } from '../../connecting/admin.js'
 import { usageError } from '../../output/exit.js'
 import { printable, timeText } from '../../output/format.js'
-import { type Columns, placeCell, timeCell } from '../../output/lists.js'
+import { type Columns, placeCell, printPages, timeCell } from '../../output/lists.js'
 import { print } from '../../output/output.js'
 import { distanceText } from '../../output/units.js'
 import { type AdminCommand, type AdminRun, addAdminCommand, addListedNoun } from '../../program/command.js'
 import {
   parseAgeMs,
+  parseAgeOrZeroMs,
   parseCount,
   parseHeader,
   parseOffset,
@@ -29,6 +31,8 @@ interface ScheduleOptions extends QueueOption {
   readonly timeZone?: string
   /** Milliseconds. */
   readonly every?: number
+  /** Milliseconds. */
+  readonly spread?: number
   readonly missed?: ScheduleDetails['missed']
   readonly skipWhileOpen?: string
   readonly startAt?: string
@@ -76,7 +80,7 @@ const NARROW_COLUMNS: Columns<ScheduleDetails> = [
 
 /** Adds `schedules`. */
 export function addSchedules(program: Command): void {
-  const schedules = addListedNoun(program, {
+  const schedules: Command = addListedNoun(program, {
     noun: 'schedules',
     operation: 'listSchedules',
     description: 'print the schedules, when each runs next, and how its last runs ended',
@@ -85,6 +89,7 @@ export function addSchedules(program: Command): void {
     help: `
 Examples:
   gomqctl schedules                                       what runs when
+  gomqctl schedules --contains customer-42
   gomqctl schedules run nightly                           now, and at its time as well
   gomqctl schedules --json | jq 'select(.isPaused) | .name'
 
@@ -94,6 +99,21 @@ Applications create schedules with mq.schedule().
     warnings: ({ items }) => items.flatMap(({ name, warning }) => (warning ? `${name}: ${warning}` : [])),
     columns: COLUMNS,
     screens: [COLUMNS, NARROW_COLUMNS],
+    input: () => schedules.opts<ScheduleFilter>(),
+  }).option('--contains <text>', 'list only schedules with this text in their name')
+  addVerb(schedules, 'show', {
+    operation: 'listSchedules',
+    description: 'print one schedule; --json adds its payload',
+    help: `
+Example:
+  gomqctl schedules show nightly --queue reports
+`,
+    action: ({ globals }, name: string) =>
+      printPages(
+        pagesOf(globals, 'listSchedules', { name, message: true }),
+        { columns: COLUMNS, screens: [COLUMNS, NARROW_COLUMNS], emptyHint: 'no such schedule' },
+        globals,
+      ),
   })
   addSet(schedules)
   addVerb(schedules, 'unpin', {
@@ -169,8 +189,9 @@ export function withScheduleVersion(args: readonly string[]): readonly string[] 
   })
 }
 
-function whenText({ cron, timeZone, everyMs }: ScheduleDetails): string {
-  return everyMs ? `every ${durationText(everyMs)}` : `${cron} ${timeZone}`
+function whenText({ cron, timeZone, everyMs, spreadMs }: ScheduleDetails): string {
+  const times = everyMs ? `every ${durationText(everyMs)}` : `${cron} ${timeZone}`
+  return spreadMs ? `${times}, spread over ${durationText(spreadMs)}` : times
 }
 
 /** Such as `dead, 9 done`. */
@@ -207,10 +228,11 @@ change when it starts.
       const { topic, body } = contentOf(options, first, second)
       if (options.cron !== undefined && options.every !== undefined)
         command.error("error: say when the schedule runs, either with --cron '0 2 * * *' or with --every 10m")
-      const { every: everyMs, header: headers, ttl: ttlMs, scheduleVersion: version, replace, ...same } = options
+      const { every: everyMs, spread: spreadMs, ttl: ttlMs, ...others } = options
+      const { header: headers, scheduleVersion: version, replace, ...same } = others
       const content = replace ? { body: body ?? '' } : { body, ifExists: 'merge' as const }
       const schedule = await run
-        .call({ name, topic, ...content, everyMs, headers, ttlMs, version, ...same })
+        .call({ name, topic, ...content, everyMs, spreadMs, headers, ttlMs, version, ...same })
         .catch(inOptions)
       // The broker's own warning does not name the option.
       const ignored = ignoredChange(version ?? 0, schedule.version)
@@ -226,6 +248,7 @@ change when it starts.
     .option('--cron <expression>', "minute, hour, day of month, month and day of week, such as '0 2 * * *'")
     .option('--time-zone <name>', 'time zone of --cron, such as Europe/Berlin (default: UTC)')
     .option('--every <time>', 'an interval instead of --cron: 10s, 5m, 1h', parseAgeMs)
+    .option('--spread <time>', 'run later by a part of this time that follows from the name; 0: none', parseAgeOrZeroMs)
     .addOption(
       new Option('--missed <what>', 'which missed runs are published late (default: last)').choices([
         'last',
@@ -254,8 +277,8 @@ function changesText({ changes = [], pin }: ScheduleDetails): string {
 
 /** A change such as `everyMs from 1000 to 2000`, with the name and the values of its option. */
 function inOptionWords(change: string): string {
-  if (change.startsWith('everyMs '))
-    return change.replace('everyMs', '--every').replace(/\d+/g, (ms) => durationText(Number(ms)))
+  if (/^\w+Ms /.test(change))
+    return change.replace(/^(\w+)Ms/, '--$1').replace(/\d+/g, (ms) => durationText(Number(ms)))
   return change.replace(/^\w+(?= from )/, (name) => `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}`)
 }
 
@@ -267,7 +290,11 @@ function contentOf({ queue }: QueueOption, first: string | undefined, second: st
 }
 
 /** Adds a command whose first argument is a schedule. Its action gets the whole name, also with `--queue`. */
-function addVerb<Name extends ScheduleChange>(schedules: Command, verb: string, about: AdminCommand<Name>): Command {
+function addVerb<Name extends ScheduleChange | 'listSchedules'>(
+  schedules: Command,
+  verb: string,
+  about: AdminCommand<Name>,
+): Command {
   const command: Command = addAdminCommand<Name>(schedules, verb, {
     ...about,
     action: (run, name: string, ...rest) => {
@@ -302,6 +329,7 @@ function inOptions(error: unknown): never {
   if (!(error instanceof GomqError)) throw error
   const message = error.message
     .replace(/\beveryMs(?:: (\d+))?/g, (_, ms?: string) => (ms ? `--every ${durationText(Number(ms))}` : '--every'))
+    .replace(/\bspreadMs\b/g, '--spread')
     .replace(/\b(timeZone|startAt|endAt|maxRuns)\b/g, (name) => `--${name.replace(/[A-Z]/, '-$&').toLowerCase()}`)
     .replace(/(?<=in place of |only to )cron\b/g, '--cron')
   throw new GomqError(error.code, message, { cause: error })

@@ -11,10 +11,10 @@ import { addAdminCommand, addCommand, addListCommand } from '../../program/comma
 import {
   type GlobalOptions,
   parseAgeMs,
+  parseAgeOrZeroMs,
   parseCount,
   parseFilter,
   parseSizeBytes,
-  parseTombstoneMs,
 } from '../../program/options.js'
 import { makeChange } from '../../program/planned-change.js'
 
@@ -175,7 +175,7 @@ It prints how many bytes the policy would remove, how many would stay, and the o
     .option(
       '--tombstone <time>',
       'keep a tombstone (the empty last message of a key) for this time (default: 24h)',
-      parseTombstoneMs,
+      parseAgeOrZeroMs,
     )
     .option('--replace', 'remove the limits that you leave out')
 }

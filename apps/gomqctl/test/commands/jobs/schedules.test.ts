@@ -24,6 +24,15 @@ test('schedules are listed with their times', async () => {
   )
 })
 
+test('--contains narrows the list, and show prints one schedule', async () => {
+  const items = [{ ...NIGHTLY, spreadMs: 3_600_000 }]
+  const listed = await against('schedules --contains night', [{ items }])
+  expect(JSON.stringify(listed.requests)).toContain('contains=night')
+  const shown = await against('schedules show nightly --queue q', [{ items }])
+  expect(JSON.stringify(shown.requests)).toContain('name=q%23nightly')
+  expect(shown.stdout).toContain('0 2 * * * Europe/Berlin, spread over 1h\t')
+})
+
 test('a terminal shows how the last runs ended', async () => {
   const lastRuns = ['open', 'dead', 'dead', 'done', 'dead'].map((outcome) => ({ outcome }))
   const { stdout } = await against('schedules', [{ items: [{ ...NIGHTLY, lastRuns }] }], true)
@@ -41,6 +50,8 @@ test('the result of an action is described in a sentence', async () => {
 
 test.each([
   ['--every 10s --version 2 --replace', { everyMs: 10_000, version: 2, body: '' }],
+  ['--spread 1h', { spreadMs: 3_600_000, ifExists: 'merge' }],
+  ['--spread 0', { spreadMs: 0, ifExists: 'merge' }],
   [
     '--every 10m --version=2 -k a -H b=c --ttl 1h',
     { everyMs: 600_000, version: 2, key: 'a', headers: { b: 'c' }, ttlMs: 3_600_000, ifExists: 'merge' },

@@ -40,6 +40,7 @@ export type {
   RedriveResult,
   RoleInfo,
   ScheduleDetails,
+  ScheduleFilter,
   SchedulePinInfo,
   ScheduleRunInfo,
   ScrubStatus,

@@ -8,11 +8,13 @@ import {
   isOfQueue,
   jobTraitsOf,
   jsonOf,
+  LISTED_SCHEDULES_MAX,
   type ListedSchedule,
   type MissedRuns,
   type Offset,
   PacketType,
   QUEUES_PREFIX,
+  SCHEDULE_NAME_BYTES_MAX,
   type SchedrespPacket,
   type ScheduleSettingsPart,
   shown,
@@ -26,10 +28,12 @@ import * as internal from '../member-keys.js'
 import { checkExtraOptions } from '../options/extra-options.js'
 import {
   checkOptions,
+  integer,
   optionRules,
   optionsObject,
   type RulesOf,
   refuseNames,
+  text,
   unchecked,
   warnOnce,
 } from '../options/option-rules.js'
@@ -72,6 +76,27 @@ export interface ScheduleOptions {
   readonly endAt?: Time | string | undefined
   /** The schedule ends after this many runs, however often it is set again. Skipped runs and `run` do not count. */
   readonly maxRuns?: number | undefined
+  /**
+   * Spreads schedules with the same times over this many milliseconds, up to a day. All runs of this schedule come
+   * later by one fixed time below it, which follows from the schedule's name.
+   */
+  readonly spreadMs?: Duration | undefined
+}
+
+/** Chooses a page of schedules. */
+export interface SchedulePageOptions {
+  /** The page begins after this name: `next` of the previous page. */
+  readonly after?: string | undefined
+  /** The largest number of schedules; 100 by default. */
+  readonly limit?: number | undefined
+}
+
+/** Some schedules, sorted by name. */
+export interface SchedulePage {
+  /** The schedules of the page. */
+  readonly schedules: Schedule[]
+  /** The `after` of the next page. Missing on the last page. */
+  readonly next?: string
 }
 
 /** Options for the message that a schedule publishes. */
@@ -85,7 +110,7 @@ export interface Schedule {
   readonly topic: string
   /** The `kind` of the jobs that it adds to a queue; missing if they have none. */
   readonly kind?: string
-  /** The value of these jobs. Only `list` has it, and only if the user may subscribe to the queue. */
+  /** The value of these jobs. Only `get`, `list` and `page` have it, if the user may subscribe to the queue. */
   readonly value?: unknown
   /** When the schedule runs, as the broker has stored it. */
   readonly settings: ScheduleOptions
@@ -121,6 +146,7 @@ const SCHEDULE_RULES: RulesOf<ScheduleOptions> = optionRules<ScheduleOptions>(
     startAt: unchecked,
     endAt: unchecked,
     maxRuns: unchecked,
+    spreadMs: unchecked,
   },
   TIMES_CALL,
 )
@@ -136,6 +162,11 @@ const MESSAGE_RULES: RulesOf<ScheduledMessageOptions> = optionRules<ScheduledMes
   Object.keys(PUBLISH_RULES).filter((name) => name !== 'signal' && name !== 'timeoutMs'),
 )
 
+const PAGE_RULES: RulesOf<SchedulePageOptions> = optionRules<SchedulePageOptions>(
+  { after: text(SCHEDULE_NAME_BYTES_MAX), limit: integer(1, Number.MAX_SAFE_INTEGER) },
+  'schedules.page',
+)
+
 /** What schedules need from their client. */
 export interface SchedulesPort {
   readonly crc32: Crc32
@@ -147,12 +178,13 @@ export interface SchedulesPort {
 export class Schedules {
   static {
     checkExtraOptions('schedules', Schedules.prototype, {
+      get: null,
       list: null,
       pause: null,
       resume: null,
       run: null,
       remove: async (self, name) => {
-        const found = (await self.list()).find((each) => each.name === name)
+        const found = await self.get(name)
         if (found === undefined)
           throw new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${shown(String(name))}`)
         return found
@@ -186,7 +218,7 @@ export class Schedules {
     given: ScheduledMessageOptions,
     queueSettings?: GroupSettingsPart | null,
   ): Promise<Schedule> {
-    validateScheduleName(name)
+    const wholeName = this.#wholeName(name)
     refuseNames(TIMES_CALL, optionsObject(when), ['limit'], 'write maxRuns to limit the number of runs')
     const checked = checkOptions(when, SCHEDULE_RULES)
     const msOf = (name: 'startAt' | 'endAt') => (checked[name] == null ? null : timeOf(name, checked[name]))
@@ -204,7 +236,7 @@ export class Schedules {
     const message = singleBatch(this.#port.encode(topic, value, options), this.#port.crc32)
     const schedule = await this.#one({
       type: PacketType.SCHEDULE,
-      name: this.#prefix + name,
+      name: wholeName,
       settings,
       message,
       queueSettings,
@@ -215,19 +247,30 @@ export class Schedules {
     return { ...schedule, warning }
   }
 
-  /** Lists the schedules whose topics the client may read or publish to, sorted by name. */
-  async list(): Promise<Schedule[]> {
-    const all: ListedSchedule[] = []
-    for (;;) {
-      const schedules = await this.#ask({
-        type: PacketType.SCHEDREQ,
-        action: 'list',
-        name: all.at(-1)?.name ?? this.#prefix,
-      })
-      const own = schedules.filter(({ name }) => name.startsWith(this.#prefix))
-      if (own.length === 0) return all.map((schedule) => toSchedule(schedule, this.#prefix))
-      all.push(...own)
+  /** The schedule with this name; undefined if there is none, or the client may not see it. */
+  async get(name: string): Promise<Schedule | undefined> {
+    try {
+      return await this.#request('get', name)
+    } catch (error) {
+      if (error instanceof GomqError && error.code === 'NO_SUCH_SCHEDULE') return undefined
+      throw error
     }
+  }
+
+  /** Lists the schedules whose topics the client may read or publish to, sorted by name. */
+  list(): Promise<Schedule[]> {
+    return Array.fromAsync(this.#after(''))
+  }
+
+  /** One page of {@link list}. */
+  async page(options: SchedulePageOptions = {}): Promise<SchedulePage> {
+    const { after = '', limit = LISTED_SCHEDULES_MAX } = checkOptions(options, PAGE_RULES)
+    const schedules: Schedule[] = []
+    for await (const schedule of this.#after(after)) {
+      if (schedules.length === limit) return { schedules, next: schedules.at(-1)!.name }
+      schedules.push(schedule)
+    }
+    return { schedules }
   }
 
   /**
@@ -236,12 +279,12 @@ export class Schedules {
    * @throws GomqError NO_SUCH_SCHEDULE, NOT_AUTHORIZED
    */
   pause(name: string): Promise<Schedule> {
-    return this.#change('pause', name)
+    return this.#request('pause', name)
   }
 
   /** Resumes a paused schedule, starting with its next future run. @throws GomqError  as {@link pause} */
   resume(name: string): Promise<Schedule> {
-    return this.#change('resume', name)
+    return this.#request('resume', name)
   }
 
   /**
@@ -249,7 +292,7 @@ export class Schedules {
    * @throws GomqError  as {@link pause}
    */
   run(name: string): Promise<Schedule> {
-    return this.#change('run', name)
+    return this.#request('run', name)
   }
 
   /**
@@ -257,12 +300,28 @@ export class Schedules {
    * @throws GomqError  as {@link pause}
    */
   remove(name: string): Promise<Schedule> {
-    return this.#change('remove', name)
+    return this.#request('remove', name)
   }
 
-  async #change(action: 'pause' | 'resume' | 'run' | 'remove', name: string): Promise<Schedule> {
+  async #request(action: 'get' | 'pause' | 'resume' | 'run' | 'remove', name: string): Promise<Schedule> {
+    return this.#one({ type: PacketType.SCHEDREQ, action, name: this.#wholeName(name) })
+  }
+
+  /** The broker's name of a schedule. @throws GomqError INVALID_ARGUMENT */
+  #wholeName(name: string): string {
     validateScheduleName(name)
-    return this.#one({ type: PacketType.SCHEDREQ, action, name: this.#prefix + name })
+    validateScheduleName(this.#prefix + name)
+    return this.#prefix + name
+  }
+
+  async *#after(after: string): AsyncGenerator<Schedule> {
+    const prefix = this.#prefix
+    for (let name = after && this.#wholeName(after); ;) {
+      const listed = await this.#ask({ type: PacketType.SCHEDREQ, action: 'list', name, prefix })
+      for (const schedule of listed) yield toSchedule(schedule, prefix)
+      if (listed.length < LISTED_SCHEDULES_MAX) return
+      name = listed.at(-1)!.name
+    }
   }
 
   async #one(request: BrokerRequest): Promise<Schedule> {

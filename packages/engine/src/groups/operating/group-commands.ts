@@ -46,6 +46,7 @@ export interface GroupChange extends GroupSettingsPart, PinChange {
 /** Records of schedules that are stored together with another change. */
 export interface ScheduleChanges {
   readonly records: readonly ControlRecord[]
+  readonly mayHaveMore: boolean
   /** To call when the records have committed. */
   handleCommitted(): void
 }
@@ -276,12 +277,21 @@ export class GroupCommands {
         'SUBSCRIPTION_IN_USE',
         `workers have taken ${nouns.message}s of the ${nouns.group} over HTTP; stop them and wait for their leases to end, or purge the ${nouns.group}, then remove it`,
       )
+    this.#forget(name, nowMs, onCommitted)
+  }
+
+  /** Many schedules go first, batch by batch. A change of the group is pending all the time, so no consumer joins. */
+  #forget(name: string, nowMs: number, onCommitted?: Reply<undefined>): void {
     const { records } = this.#consumerGroups
-    this.#ofProducers.handleDeleted(name)
+    const { queue, delivery } = this.#context
     const schedules = this.#ownsMessages(name) ? this.#removeSchedules(name) : undefined
-    records.change(name, [{ kind: 'forgetGroup', name }, ...(schedules?.records ?? [])], nowMs, onCommitted)
-    if (schedules?.records.length)
-      this.#context.queue.waitFor(this.#context.queue.logEndOffset, schedules.handleCommitted)
+    if (schedules?.mayHaveMore)
+      records.change(name, schedules.records, nowMs, () => this.#forget(name, delivery.nowMs, onCommitted))
+    else {
+      this.#ofProducers.handleDeleted(name)
+      records.change(name, [{ kind: 'forgetGroup', name }, ...(schedules?.records ?? [])], nowMs, onCommitted)
+    }
+    if (schedules?.records.length) queue.waitFor(queue.logEndOffset, schedules.handleCommitted)
   }
 
   /**

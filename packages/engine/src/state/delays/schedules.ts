@@ -3,10 +3,12 @@ import {
   encodeMsgpack,
   fromScheduleFields,
   isOfQueue,
+  laneOf,
   type ScheduleSettings,
   topicOf,
   toScheduleFields,
 } from '@gomq/protocol'
+import { nextAfter, SortedNames } from '../../collections/sorted-names.js'
 import { WATCHED_RUNS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { JobRecord } from '../jobs/job-records.js'
@@ -55,6 +57,9 @@ export class Schedules implements Feature {
     this.runs.snapshot,
   ]
   readonly #byName = new Map<string, Schedule>()
+  readonly #names = new SortedNames()
+  /** The names of the schedules that add jobs to a queue, by its group. */
+  readonly #namesByQueue = new Map<string, SortedNames>()
   #extraBytes = 0
 
   get extraBytes(): number {
@@ -74,6 +79,19 @@ export class Schedules implements Feature {
     return this.#byName.values()
   }
 
+  /** The schedules whose names begin with `prefix` and sort after `after`, by name. The state may change meanwhile. */
+  *sorted(prefix = '', after = ''): Generator<Schedule> {
+    for (const name of this.#names.from(after < prefix ? prefix : nextAfter(after))) {
+      if (!name.startsWith(prefix)) return
+      yield this.#byName.get(name)!
+    }
+  }
+
+  /** The names of the schedules that add jobs to the queue with this group. */
+  namesOfQueue(group: string): Pick<SortedNames, 'count' | 'from'> {
+    return this.#namesByQueue.get(group) ?? new SortedNames()
+  }
+
   /** Applies the control record at `offset`. Ignores the records of other features. */
   apply(record: ScheduleRecord | JobRecord | { readonly kind: '' }, offset: number): void {
     if (record.kind === 'removeSchedule') this.runs.remove(record.name, offset)
@@ -89,6 +107,7 @@ export class Schedules implements Feature {
       if (record.kind === 'removeSchedule') {
         this.#extraBytes -= extraBytesOfSchedule(known)
         this.#byName.delete(record.name)
+        this.#unindex(known)
       } else {
         const { kind: _, openOffsets, ...progress } = record
         const runOffsets = withRun(known.runOffsets, record.offset, openOffsets)
@@ -157,6 +176,23 @@ export class Schedules implements Feature {
     if ((known?.changedAt ?? -1) >= schedule.changedAt) return
     this.#extraBytes += extraBytesOfSchedule(schedule) - extraBytesOfSchedule(known)
     this.#byName.set(schedule.name, schedule)
+    if (known?.message === schedule.message) return
+    if (known !== undefined) this.#unindex(known)
+    this.#index(schedule)
+  }
+
+  #index({ name, message }: Schedule): void {
+    this.#names.add(name)
+    const group = laneOf(topicOf(message))
+    if (isOfQueue(group)) this.#namesByQueue.getOrInsertComputed(group, () => new SortedNames()).add(name)
+  }
+
+  #unindex({ name, message }: Schedule): void {
+    this.#names.delete(name)
+    const group = laneOf(topicOf(message))
+    const names = this.#namesByQueue.get(group)
+    names?.delete(name)
+    if (names?.count === 0) this.#namesByQueue.delete(group)
   }
 }
 
@@ -173,8 +209,9 @@ export function extraBytesOfSchedule(
 /** Adds the offset of the last run, unless it is there already. */
 function withRun(offsets: readonly number[], offset: number | null, open: readonly number[] = []): readonly number[] {
   if (offset === null || offset === offsets.at(-1)) return offsets
-  if (offsets.length < WATCHED_RUNS_MAX) return [...offsets, offset]
+  // Unlike a spread, `concat` leaves no spare capacity in the array.
+  if (offsets.length < WATCHED_RUNS_MAX) return offsets.concat(offset)
   // If all are open, the oldest stay, because they have taken longest.
   const leaving = offsets.find((each) => !open.includes(each)) ?? offsets.at(-1)
-  return [...offsets.filter((each) => each !== leaving), offset]
+  return offsets.filter((each) => each !== leaving).concat(offset)
 }

@@ -31,12 +31,12 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
       metrics ??= new Metrics()
       const stats = statsOf(broker)
       const { clientMeasures: clients, syncSeconds, logBytes } = broker
-      const [names, lags, schedules, subscriptions] = await Promise.all([
+      const [names, lags, subscriptions] = await Promise.all([
         measuredNames(broker),
         worstLags(broker),
-        measuredSchedules(broker),
         broker.state === 'serving' ? subscriptionWaits(broker) : undefined,
       ])
+      const schedules = measuredSchedules(broker)
       const groups = names?.flatMap(({ group }) => group ?? [])
       const jobs = new Map<string, MeasuredJobs>()
       for (const { name, group, jobs: view } of names ?? [])

@@ -1,6 +1,5 @@
 import { RUN_OUTCOMES, type RunOutcome } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
-import { nameOf, smallestAbove } from '../../operations/listing-page.js'
 import type { LabelledMetric } from './exposition.js'
 
 /** Largest number of schedules in the metrics; the first ones by name are taken. Each adds seven series. */
@@ -22,9 +21,9 @@ export const SCHEDULE_METRICS: readonly LabelledMetric<readonly RunOutcome[]>[] 
 ]
 
 /** The outcomes of each schedule's last runs, the newest first; undefined if this broker does not lead. */
-export async function measuredSchedules(broker: Broker): Promise<Map<string, RunOutcome[]> | undefined> {
+export function measuredSchedules(broker: Broker): Map<string, RunOutcome[]> | undefined {
   if (broker.state !== 'serving') return undefined
   const { listing } = broker
-  const names = await smallestAbove([...listing.schedules()].map(nameOf), undefined, SCHEDULES_LISTED_MAX)
-  return new Map(names.map((name) => [name, listing.scheduleRuns(name).map(({ outcome }) => outcome)]))
+  const first = listing.schedules().take(SCHEDULES_LISTED_MAX)
+  return new Map(first.map(({ name }) => [name, listing.scheduleRuns(name).map(({ outcome }) => outcome)]))
 }

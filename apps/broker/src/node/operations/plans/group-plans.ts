@@ -1,17 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Backlog, Consequence, PurgeResult } from '@gomq/api'
 import { type GroupView, JobEffect } from '@gomq/engine'
-import {
-  type GroupSettings,
-  isJobEnd,
-  isOfQueue,
-  JOB_STATES,
-  laneOf,
-  type Offset,
-  queueOf,
-  topicMatches,
-  topicOf,
-} from '@gomq/protocol'
+import { type GroupSettings, isJobEnd, isOfQueue, JOB_STATES, type Offset, queueOf, topicMatches } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { groupBacklog } from '../groups/group-json.js'
 import { firstStoredOf } from '../groups/group-start.js'
@@ -67,13 +57,11 @@ export async function countDeletion(broker: Broker, requester: Requester, view: 
     state,
     count: counts[state],
   }))
-  const names = [...broker.listing.schedules()]
-    .flatMap(({ name, message }) => (laneOf(topicOf(message)) === group ? name : []))
-    .sort()
+  const { count, names } = broker.listing.schedulesOfQueue(group)
   return [
     ...effect.map((each) => (each.fate === 'cancelled' ? { ...each, fate: 'removed' as const } : each)),
     ...jobConsequences(ended),
-    { fate: 'removed', noun: 'schedule', count: names.length, names: names.slice(0, NAMED_MAX) },
+    { fate: 'removed', noun: 'schedule', count, names: names.take(NAMED_MAX).toArray() },
   ]
 }
 

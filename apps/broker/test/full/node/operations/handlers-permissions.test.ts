@@ -399,6 +399,7 @@ function twinsOf(made: Scene): Twin[] {
     { type: PacketType.SCHEDREQ, action, name: 'weekly' },
   ]
   const schedules: Record<Exclude<SchedreqPacket['action'], 'list'>, Twin> = {
+    get: ofSchedule('listSchedules', 'get'),
     pause: ofSchedule('pauseSchedule', 'pause'),
     resume: ofSchedule('resumeSchedule', 'resume'),
     run: ofSchedule('runSchedule', 'run'),

@@ -1,5 +1,5 @@
 import { isUint8Array } from 'node:util/types'
-import type { DelayedInfo, ScheduleChange, ScheduleDetails } from '@gomq/api'
+import type { DelayedInfo, ScheduleChange, ScheduleDetails, ScheduleFilter } from '@gomq/api'
 import { type AdminCalls, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
@@ -13,7 +13,7 @@ export class SchedulesAdmin {
   }
 
   /** The schedules that you may see, by name. */
-  list(options?: CallOptions): AsyncIterableIterator<ScheduleDetails> {
+  list(options?: ScheduleFilter & CallOptions): AsyncIterableIterator<ScheduleDetails> {
     return this.#calls.list('listSchedules', {}, options)
   }
 
