@@ -144,6 +144,7 @@ export function sendingOf(encoder: PublishEncoder, { topic, value, options, job 
     // A `keepMs` of 0 leaves the time to the job's queue.
     ...(job && { unique: job.name, keepMs: job.keepMs || null, after: job.after, onChildFailure: job.onChildFailure }),
     ...(job?.isUniqueWhileWaiting && { uniqueWhile: 'waiting' }),
+    ...(job?.isReplacing && { replace: true }),
     key: request.key,
     headers: { ...request.headers, [OUTBOX_HEADER]: `${id}@${timestamp}` },
     timestamp,

@@ -40,4 +40,4 @@ export const STANDARD_FEATURES: readonly string[] = [
 export const PREVIOUS_FEATURES: readonly string[] = [...STANDARD_FEATURES, 'subcodes']
 
 /** The features that a broker grants. A native client refuses a broker that lacks one. */
-export const CURRENT_FEATURES: readonly string[] = [...PREVIOUS_FEATURES, 'early-pauses']
+export const CURRENT_FEATURES: readonly string[] = [...PREVIOUS_FEATURES, 'early-pauses', 'newest-jobs']

@@ -431,7 +431,7 @@ export {
 export type { TenantreqPacket, TenantrespPacket } from './packets/tenant.js'
 export { type Random, randomIdentity, randomInteger } from './random.js'
 export { refuse } from './refuse.js'
-export { dedupeFor, dedupeFrom } from './settings/dedupe-options.js'
+export { dedupeFor, dedupeFrom, REPLACING_JOB_RULE, replacingOptions } from './settings/dedupe-options.js'
 export {
   GROUP_INTERRUPTIONS_MAX,
   GROUP_SETTING_NAMES,

@@ -131,8 +131,12 @@ class Memory:
             for name in names:
                 if (earlier := self._named.get(name)) is None:
                     continue
-                if item.get('replace'):
+                if item.get('replace') and name[1] == 'dedupeId':
                     self._cancel(earlier, False)
+                elif item.get('replace'):
+                    if earlier.state == 'queued':
+                        earlier.job, earlier.item = _enqueued(item, earlier.job.id), item
+                        return {'id': earlier.job.id, 'isDuplicate': True}
                 elif name[1] == 'dedupeId' or _holds_its_name(earlier):
                     return {'id': earlier.job.id, 'isDuplicate': True}
             job = _enqueued(item, uuid.uuid4().hex[:24])

@@ -47,7 +47,7 @@ export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<Check
     cost: attemptCost,
     exclusive: oneOf(
       [true, false],
-      'Whether the job keeps its key and its `unique` name until it has finished. A job with a key must give it, unless it is exclusive already. Otherwise it is true by default.',
+      'Whether the job keeps its key and its `unique` name until it has finished. A job with a key must give it, unless it is exclusive already, or the key is its name. Otherwise it is true by default.',
     ),
   },
   example: '{"receipt": ..., "children": [{"queue": ..., "body": ...}], "checkpoint": ...}',

@@ -97,6 +97,11 @@ export const NEW_JOB_FIELDS: Fields<CheckedJob> = {
   ...times,
   ...CONTENT_FIELDS,
   ...DEDUPE_FIELDS,
+  replace: oneOf(
+    [true, false],
+    'With `dedupeId`: this delayed job cancels the one with that id that still waits. With `unique`, in a queue: the waiting job with that name gets this payload; if it has started, this job runs after it.',
+    false,
+  ),
   unique: text(JOB_NAME_BYTES_MAX, 'The job is not enqueued if an unfinished job of the queue or group has this name.'),
   uniqueWhile: oneOf(['open', 'waiting'], 'With `waiting`, a job releases its `unique` name when it starts.', 'open'),
   keepMs: milliseconds(

@@ -196,15 +196,24 @@ export class IdFilter {
       const known = dedupeIds.ofMessage(rowId)
       const untilMs = Math.max(nowMs + DEDUPE_MS_DEFAULT, known === undefined || known.isReplacing ? 0 : known.untilMs)
       // Each id needs an offset of its own. No other id has one of this unit.
-      const place = { topic: attributes.group, id: removedId(id), offset: queue.logEndOffset + records.length }
-      const record = { kind: 'dedupe', ...place, atMs: nowMs, untilMs, callId: 0 } as const
-      dedupeIds.apply(record)
-      records.push(record)
+      records.push(this.#noteJob(attributes.group, id, queue.logEndOffset + records.length, nowMs, untilMs))
     }
     return records
   }
 
-  /** Whether {@link removing} has noted the job with this id. */
+  /** Like {@link removing}, for an outbox's job of which only the payload is stored, at `offset`. */
+  replacing(group: string, jobId: string, offset: number, nowMs: number): ControlRecord[] {
+    if (!this.#limit.isFarFrom(this.#pendingNew.size + 1)) return []
+    return [this.#noteJob(group, jobId, offset, nowMs, nowMs + DEDUPE_MS_DEFAULT)]
+  }
+
+  #noteJob(topic: string, jobId: string, offset: number, atMs: number, untilMs: number): DedupeRecord {
+    const record = { kind: 'dedupe', topic, id: removedId(jobId), offset, atMs, untilMs, callId: 0 } as const
+    this.#context.state.dedupeIds.apply(record)
+    return record
+  }
+
+  /** Whether {@link removing} or {@link replacing} has noted the job with this id. */
   isRemoved(group: string, jobId: string, sentMs: number): boolean {
     return this.holderOf(group, removedId(jobId), sentMs) !== undefined
   }

@@ -394,7 +394,8 @@ export class ModelQueue implements QueueCalls {
     for (const child of named) if (!children.some((job) => job.id === child)) this.#row(child)
     const added = this.add(children)
     const after = named.map((child) => added[children.findIndex((job) => job.id === child)] ?? child)
-    const mustChoose = row.key !== undefined && (exclusive ?? row.exclusiveNumber) === undefined
+    const hasOwnKey = row.key !== undefined && row.key !== row.unique
+    const mustChoose = hasOwnKey && (exclusive ?? row.exclusiveNumber) === undefined
     const isExclusive = Boolean(exclusive ?? row.exclusiveNumber ?? row.unique)
     const suspended: Row = { ...row, after, exclusiveNumber: isExclusive ? this.#exclusions + 1 : undefined }
     const planned = this.rows.map((each) => (each === row ? suspended : each))

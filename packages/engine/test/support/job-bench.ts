@@ -60,7 +60,7 @@ export class JobBench extends GroupBench {
         dedupeId === undefined ? null : { ids: [dedupeId], dedupeMs: 60_000, isReplacing, callId: 1 },
       ),
       jobs: jobs.map(
-        ({ number, group = 'g', keepMs = 60_000, name, after, laterParent, onChildFailure, settings }) => ({
+        ({ number, group = 'g', keepMs = 60_000, name, after, laterParent, onChildFailure, settings, isReplacing }) => ({
           group,
           settings,
           keepMs,
@@ -68,6 +68,7 @@ export class JobBench extends GroupBench {
           ids: [idOf(number)],
           names: name === undefined ? null : [name],
           after: after?.map(idOf) ?? null,
+          ...(name !== undefined && isReplacing && { isReplacing }),
           ...(laterParent && { laterParent: idOf(laterParent) }),
         }),
       ),

@@ -152,6 +152,15 @@ test('a cancellation frees a dedupeId for a job of another kind in a flow that i
   expect((await jobsOf(queue)).filter(({ state }) => state === 'delayed')).toMatchObject([{ value: 'new' }])
 })
 
+test('with unique and replace the waiting job gets the last payload', async () => {
+  const { outbox, commit, relay, drained, mq } = await setUp()
+  const queue = mq.queue('q')
+  relay()
+  for (const value of ['a', 'b', 'c']) await commit((tx) => outbox.add(tx, queue, value, { unique: 'n', replace: true }))
+  await drained()
+  expect((await queue.page()).jobs).toMatchObject([{ value: 'c', key: 'n' }])
+})
+
 test("with uniqueWhile 'waiting' a job is stored while its namesake runs, in a queue and in a group", async () => {
   const { outbox, commit, relay, drained, mq } = await setUp()
   const [queue, options] = [mq.queue('q'), { unique: 'sync', uniqueWhile: 'waiting' } as const]

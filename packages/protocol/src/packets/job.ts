@@ -146,6 +146,11 @@ export interface BatchJobs {
   readonly isExclusive?: boolean | null | undefined
   /** For a queue's job in a batch of its own: the checkpoint that it had in an earlier log, as msgpack. */
   readonly checkpoint?: Uint8Array | null | undefined
+  /**
+   * With the feature `newest-jobs`, for a queue: a job with a name gives its payload to the newest open job of that name,
+   * and is its duplicate. If that job may have started, the new one is stored.
+   */
+  readonly isReplacing?: boolean | null | undefined
 }
 
 /** What the jobs of a batch need not have in common. The topic of the batch ends with their priority. */
@@ -310,6 +315,7 @@ export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
   borrowed: addedLater(list(integer(0, JOB_AFTER_MAX), JOB_AFTER_MAX)),
   isExclusive: addedLater(bool),
   checkpoint: addedLater(bytes),
+  isReplacing: addedLater(bool),
 })
 
 /** Pairs of ids in TRANSACTED. */

@@ -2,6 +2,7 @@ import { GROUP_NOUNS, type Nouns } from '../jobs/queue-words.js'
 import { DEDUPE_MS_DEFAULT, DEDUPE_MS_MAX } from '../limits.js'
 import type { PubidPacket } from '../packets/dedupe.js'
 import { refuse } from '../refuse.js'
+import { isOfQueue } from '../topics/queue-names.js'
 
 /** A publisher's options for deduplicating a message that may be published several times. */
 export interface DedupeOptions {
@@ -19,6 +20,32 @@ export function dedupeFrom(
   options: DedupeOptions,
 ): Pick<PubidPacket, 'dedupeId' | 'dedupeMs' | 'isReplacing'> | undefined {
   return dedupeFor(GROUP_NOUNS, options)
+}
+
+/** The refusal of options that could keep the last payload from running. */
+export const REPLACING_JOB_RULE = 'a job with unique and replace cannot have after or ttlMs, because it must always run'
+
+/** The options of a job that {@link replacingOptions} reads. */
+interface ReplacingOptions extends DedupeOptions {
+  readonly unique?: string | null | undefined
+  readonly uniqueWhile?: string | null | undefined
+  readonly key?: unknown
+  readonly after?: unknown
+  readonly ttlMs?: unknown
+}
+
+/**
+ * The options for the message of a job with `unique` and `replace`; undefined: it is another job. The name is the
+ * default key, so that the retry of an older payload cannot run after a newer one.
+ * @throws GomqError INVALID_ARGUMENT
+ */
+export function replacingOptions<Options extends ReplacingOptions>(group: string, options: Options): Options | undefined {
+  const { unique, replace, uniqueWhile, key, after, ttlMs } = options
+  if (unique == null || Number(replace) !== 1 || options.dedupeId != null) return undefined
+  if (!isOfQueue(group)) refuse('replace with unique needs a queue')
+  if (uniqueWhile === 'open') refuse("replace never drops a job while another one runs; leave uniqueWhile: 'open' out")
+  if (after != null || ttlMs) refuse(REPLACING_JOB_RULE)
+  return { ...options, replace: undefined, key: key ?? unique }
 }
 
 /** {@link dedupeFrom} with these nouns in its errors. */

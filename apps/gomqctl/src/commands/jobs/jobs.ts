@@ -93,6 +93,7 @@ interface AddOptions extends JobTraits {
   readonly at?: string
   readonly key?: string
   readonly unique?: string
+  readonly replace?: boolean
   readonly keep?: number
   readonly delay?: number
   readonly after?: string[]
@@ -121,7 +122,7 @@ Without --queue the first two words are the group that works on the job, and the
 Then it enqueues up to 1,000 in each call.
 `,
     action: async ({ call, globals, reporter }, given: string[], options: AddOptions) => {
-      const { queue, uniqueWhile } = options
+      const { queue, uniqueWhile, replace } = options
       const words = queue === undefined ? given.slice(2) : given
       if (options.lines && (queue === undefined || given.length > 0))
         throw usageError('--lines reads the values from standard input; give --queue, and no words')
@@ -137,6 +138,7 @@ Then it enqueues up to 1,000 in each call.
         key,
         unique,
         uniqueWhile,
+        replace,
         keepMs,
         ttlMs,
         delayMs,
@@ -174,6 +176,7 @@ Then it enqueues up to 1,000 in each call.
     .option('-k, --key <key>', 'the key of its message')
     .option('-H, --header <name=value>', 'a header of its message, may be repeated', parseHeader)
     .option('--unique <name>', 'skip the job if an unfinished job has this name')
+    .option('--replace', 'with --queue and --unique: a waiting job with that name gets this payload')
     .addOption(
       new Option('--unique-while <state>', 'waiting: release the unique name when the job starts').choices([
         'open',

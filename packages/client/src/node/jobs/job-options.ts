@@ -9,6 +9,7 @@ import {
   JOB_KEEP_MS_MIN,
   JOB_NAME_BYTES_MAX,
   JOB_TRAIT_NAMES,
+  replacingOptions,
   type StoppingRule,
   stoppingRuleOf,
 } from '@gomq/protocol'
@@ -36,6 +37,7 @@ export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
   /**
    * A name of 1 to 256 bytes in UTF-8. While a job of the group with this name has not ended, `add` stores nothing and
    * gives that job, with `isDuplicate`. `group.find` looks a job up by it. Not together with `dedupeId`.
+   * In a queue, `replace` gives a waiting job the new payload, and stores a job behind one that has started.
    */
   readonly unique?: string | undefined
   /**
@@ -73,6 +75,7 @@ export interface JobRequest {
   readonly borrowed?: number[] | undefined
   readonly isUniqueWhileWaiting?: true | undefined
   readonly sharesName?: true | undefined
+  readonly isReplacing?: true | undefined
   readonly laterParent?: string | undefined
   /** @internal */
   readonly isExclusive?: true | undefined
@@ -140,6 +143,7 @@ export function jobRequest(
   const keepMs = options.keepMs ?? (queue === undefined ? JOB_KEEP_MS_DEFAULT : 0)
   const shares = (name !== null && sharesName(given)) || undefined
   const isUniqueWhileWaiting = (!shares && options.uniqueWhile === 'waiting') || undefined
+  const replacing = replacingOptions(group, options)
   const imported = importedStateOf(given)
   const job = {
     group,
@@ -151,12 +155,13 @@ export function jobRequest(
     borrowed: children?.borrowed.length ? children.borrowed : undefined,
     isUniqueWhileWaiting,
     sharesName: shares,
+    isReplacing: replacing && (true as const),
     laterParent: laterParentOf(given),
     isExclusive: imported?.isExclusive,
     checkpoint: imported?.checkpoint,
     settings: queue?.settings,
   }
-  return { job, options }
+  return { job, options: replacing ?? options }
 }
 
 /** The option `after` for stored ids. @param isDuplicate  whether the parent's sender has only duplicated the job */

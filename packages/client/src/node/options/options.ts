@@ -67,6 +67,7 @@ export interface PublishOptions {
   /**
    * Whether the message replaces a delayed message with the same {@link dedupeId} that is not due yet. This debounces:
    * only the last message of a burst is delivered. Needs `dedupeId`, and `delayMs` or `deliverAt`. False by default.
+   * The job of a queue can have `unique` in their place: then the waiting job with that name gets the new payload.
    */
   readonly replace?: boolean | undefined
   /**

@@ -98,7 +98,7 @@ export class OpenBatch {
     const own = this.#first.job.settings
     const settings = areEqual(own, earlier.get(group)) ? undefined : (own ?? {})
     earlier.set(group, own)
-    const { isUniqueWhileWaiting, sharesName } = this.#named ?? {}
+    const { isUniqueWhileWaiting, sharesName, isReplacing } = this.#named ?? {}
     const ids = this.entries.map(({ job }) => job!.id)
     const names = this.#named === undefined ? null : this.entries.map(({ job }) => job!.name)
     const columns = this.#columns()
@@ -117,6 +117,7 @@ export class OpenBatch {
       borrowed,
       isExclusive,
       checkpoint,
+      isReplacing,
     }
   }
 
@@ -132,6 +133,7 @@ export class OpenBatch {
     if (!areEqual(first.settings, job.settings)) return false
     if (first.isExclusive || job.isExclusive || first.checkpoint || job.checkpoint) return false
     const named = job.name === null ? job : (this.#named ?? job)
+    if (named.isReplacing !== job.isReplacing) return false
     return named.isUniqueWhileWaiting === job.isUniqueWhileWaiting && named.sharesName === job.sharesName
   }
 

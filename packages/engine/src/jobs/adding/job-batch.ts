@@ -12,9 +12,11 @@ import {
   JOB_KEEP_MS_MIN,
   JOB_NAME_BYTES_MAX,
   publishedTopicOf,
+  REPLACING_JOB_RULE,
   recordCountOf,
   refuse,
   shortTopicOf,
+  ttlMsOf,
   utf8Bytes,
   validateGroupName,
   validateJobTopic,
@@ -72,5 +74,7 @@ export function checkForm(given: JobBatch, nowMs: number): void {
     refuse('a job with after needs a delayed batch of its own')
   if ((isExclusive || checkpoint) && (ids.length > 1 || !ownsMessages))
     refuse('a job that is exclusive or has a checkpoint needs a queue, and a batch of its own')
+  if (given.jobs!.isReplacing && !ownsMessages) refuse('replace with unique needs a queue')
+  if (given.jobs!.isReplacing && (after?.length || ttlMsOf(batch) > 0)) refuse(REPLACING_JOB_RULE)
   if (checkpoint) checkCheckpointSize(checkpoint)
 }

@@ -2,6 +2,7 @@ import { laneOf, publishedTopicOf, splitJobDefaults, valueAt } from '@gomq/proto
 import type { IdFilter } from '../../dedupe/id-filter.js'
 import { type JobTable, nameIn } from '../../job-table/job-table.js'
 import type { Job } from '../../state/jobs/job.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { JobBatch } from './job-batch.js'
 
 const NO_CHILDREN: readonly string[] = []
@@ -28,6 +29,8 @@ export interface NewJob {
   earlier: NewJob | number | undefined
   /** Whether it must be taken out of its batch. False for a duplicate by `dedupeId`, which the id filter takes out. */
   isLeftOut: boolean
+  /** Whether the job that it repeats gets its payload. */
+  isReplacing: boolean
 }
 
 /** What {@link findDuplicates} compares the jobs with. */
@@ -37,11 +40,13 @@ export interface KnownJobs {
   /** When the client first sent the transaction. */
   readonly sentMs: number
   /** The open jobs that hold a name against a new job of this topic, the newest first. */
-  holdersOf(group: string, name: string, topic: string): Job[]
+  holdersOf(group: string, name: string, topic: string): JobRow[]
   /** Whether the transaction itself may end this job, which frees its name. */
   isEnding(job: Job): boolean
   /** Whether a worker may be running this open job, or has suspended it. */
   mayRun(job: Job): boolean
+  /** Whether the payload of a new job can take the place of that of an earlier one with its name. */
+  mayReplace(earlier: JobRow | NewJob, job: NewJob): boolean
 }
 
 /**
@@ -62,6 +67,7 @@ export function findDuplicates(given: readonly JobBatch[], known: KnownJobs): Ma
     if (counterpart !== undefined) {
       // The job that it repeats by itself may be left out too, unless it is stored already.
       if (typeof job.earlier !== 'number') job.earlier = counterpart
+      if (job.earlier === counterpart) job.isReplacing = false
       job.isLeftOut = true
     }
     if (typeof job.earlier === 'object') needed.add(job.earlier.id)
@@ -90,7 +96,7 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
       for (const dedupeId of ids?.ids ?? []) holderOf(dedupeId, -1)
       continue
     }
-    const { group, names, after, isUniqueWhileWaiting, sharesName, columns } = jobs
+    const { group, names, after, isUniqueWhileWaiting, sharesName, isReplacing, columns } = jobs
     for (let i = 0; i < jobs.ids.length; i++) {
       const id = jobs.ids[i]!
       const name = names?.[i] ?? undefined
@@ -106,12 +112,18 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
         earlier:
           known.jobs.withId(id)?.rowId ?? (isRelayed && known.ids.isRemoved(group, id, known.sentMs) ? -1 : undefined),
         isLeftOut: false,
+        isReplacing: false,
       }
       if (job.earlier === undefined && name !== undefined) {
-        const named = known
-          .holdersOf(group, name, topic)
-          .find((each) => !known.isEnding(each) && !(isUniqueWhileWaiting && known.mayRun(each)))
-        if (!sharesName) job.earlier = byName.get(nameIn(group, name)) ?? named?.rowId
+        const holders = known.holdersOf(group, name, topic).filter((each) => !known.isEnding(each))
+        // Only the newest job may be replaced, or an older payload would run after this one.
+        const named =
+          byName.get(nameIn(group, name)) ??
+          holders.find((each) => isReplacing || !isUniqueWhileWaiting || !known.mayRun(each))
+        if (named !== undefined && !sharesName && (!isReplacing || known.mayReplace(named, job))) {
+          job.earlier = 'rowId' in named ? named.rowId : named
+          job.isReplacing = isReplacing === true
+        }
         if (job.earlier === undefined) byName.set(nameIn(group, name), job)
       }
       job.isLeftOut = job.earlier !== undefined

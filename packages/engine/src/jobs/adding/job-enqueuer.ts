@@ -20,6 +20,7 @@ import {
   plainName,
   publishedTopicOf,
   readableBatch,
+  recordCountOf,
   refuse,
   shown,
   TRANSACTION_JOBS_MAX,
@@ -42,7 +43,7 @@ import { jobDefaultsIn } from '../../state/groups/job-defaults.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobsAddedRecord } from '../../state/jobs/job-records.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
-import { allows } from '../../state/jobs/job-transition.js'
+import { allows, type JobRow } from '../../state/jobs/job-transition.js'
 import { bytesOfAttributes, extraBytesOfJob } from '../../state/jobs/job-usage.js'
 import { hashOfMessageKey, KEYLESS_HASH, NO_KEY_HASH } from '../../state/jobs/message-keys.js'
 import { NOTHING, sumOf, type TableUsage } from '../../state/usage-by-user.js'
@@ -52,6 +53,7 @@ import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import { DROPPED_EARLY } from '../operating/job-address.js'
 import { checkForm, type JobBatch, topicsIn } from './job-batch.js'
 import { findDuplicates, type KnownJobs, type NewJob } from './job-duplicates.js'
+import { fitsInto, type JobReplacer } from './job-replacer.js'
 
 /** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */
 export interface FilteredJobs extends Filtered {
@@ -68,6 +70,14 @@ interface AddRequest extends JobSender {
   readonly isAcked?: ((job: Job) => boolean) | undefined
   /** Whether the request also settles messages of this group. */
   readonly settlesIn?: (group: string) => boolean
+}
+
+/** The parts with which {@link JobEnqueuer} works. */
+interface EnqueuerParts {
+  readonly parents: JobParents
+  readonly capacity: JobCapacity
+  readonly sweep: JobSweeper
+  readonly replacer: JobReplacer
 }
 
 /** The jobs of one transaction so far. */
@@ -95,17 +105,15 @@ export class JobEnqueuer {
   readonly #parents: JobParents
   readonly #capacity: JobCapacity
   readonly #sweep: JobSweeper
+  readonly #replacer: JobReplacer
 
   constructor(
     context: EngineContext,
     groups: GroupPort,
     filter: IdFilter,
-    {
-      parents,
-      capacity,
-      sweep,
-    }: { readonly parents: JobParents; readonly capacity: JobCapacity; readonly sweep: JobSweeper },
+    { parents, capacity, sweep, replacer }: EnqueuerParts,
   ) {
+    this.#replacer = replacer
     this.#sweep = sweep
     this.#capacity = capacity
     this.#context = context
@@ -255,7 +263,14 @@ export class JobEnqueuer {
       this.#holdersOf(principal, group, name, topic, nowMs).filter(({ attributes }) =>
         mayNameJob(principal, attributes),
       )
-    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holdersOf, isEnding }
+    const { jobs } = this.#context
+    const routeOf = (job: NewJob) => ({ topic: job.topic, keyHash: this.keyHashOf(job) })
+    const mayReplace = (earlier: JobRow | NewJob, job: NewJob) =>
+      'rowId' in earlier
+        ? fitsInto({ topic: earlier.attributes.topic, keyHash: jobs.keyHashOf(earlier.rowId) }, routeOf(job)) &&
+          this.#replacer.mayReplace(principal, earlier, nowMs)
+        : fitsInto(routeOf(earlier), routeOf(job)) && earlier.after.length === 0 && ttlMsOf(earlier.batch) === 0
+    return { jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, mayReplace, holdersOf, isEnding }
   }
 
   /**
@@ -308,6 +323,7 @@ export class JobEnqueuer {
       if (replaced && allows(replaced.state, 'cancel'))
         this.#context.jobs.step(replaced, { type: 'cancel', reason: 'notPublished' })
     }
+    this.#replace(adding, filtered.batches, given[0]!.isRelayed === true, nowMs)
     if (adding.due.length > 0) adding.records.push({ kind: 'delays', due: adding.due })
     return {
       batches: filtered.batches,
@@ -320,6 +336,21 @@ export class JobEnqueuer {
         filtered.handleCommitted()
         for (const run of adding.onCommitted) run()
       },
+    }
+  }
+
+  /** Gives earlier jobs the payloads of the duplicates that replace them. These follow the other `batches`. */
+  #replace(adding: Adding, batches: Filtered['batches'], isRelayed: boolean, nowMs: number): void {
+    let at: number | undefined
+    for (const job of adding.jobs.values()) {
+      if (!job.isReplacing) continue
+      at ??= batches.reduce((end, { batch }) => end + recordCountOf(batch), this.#context.queue.logEndOffset as number)
+      const { batch, record, handleCommitted } = this.#replacer.replace(adding.rowIds[job.index]!, job, at)
+      batches.push(batch)
+      // A relay may send the job again after a newer one, whose payload must stay.
+      adding.records.push(record, ...(isRelayed ? this.#filter.replacing(job.group, job.id, at, nowMs) : []))
+      adding.onCommitted.push(handleCommitted)
+      at++
     }
   }
 
@@ -505,7 +536,7 @@ export class JobEnqueuer {
    * The open jobs that hold a name against a new job of `topic`. A job whose topic the group does not read cannot run.
    * It holds its name only while the group may still get that topic, and not against another team.
    */
-  #holdersOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): Job[] {
+  #holdersOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): JobRow[] {
     return this.#context.jobs.withName(group, name).filter((job) => {
       const { stage, attributes } = job
       // A caller may hear of a child's death before that of its parent is stored.

@@ -134,6 +134,9 @@ export class JobSuspender {
   #locksToKeep(rowId: number, { exclusive, group }: SuspendedMessage): Locks | undefined {
     const locks = exclusive === false ? undefined : this.#locksOf(rowId)
     if (locks?.orderName === undefined || exclusive || this.#context.jobs.exclusive.has(rowId)) return locks
+    // A key that is the job's name, as `replace` makes it, is kept like the name.
+    const { name } = this.#context.jobs.get(rowId)!
+    if (name !== undefined && this.#parts.groups.orderNameOfKey(name) === locks.orderName) return locks
     // Neither value is a safe default: one breaks the order of a key, and the other can deadlock a flow.
     return refuse(
       `a job of the queue ${shown(queueOf(group))} has a key, so it needs the option exclusive to suspend; nothing is stored. Pass true to make other jobs with that key wait until it has finished, or false to let them run meanwhile`,

@@ -1,5 +1,6 @@
 import { OffsetNumbers } from '../offset-numbers.js'
 import type { Row, StateRows } from '../state-rows.js'
+import type { Job } from './job.js'
 
 /** The number of the record `jobUpdated`, and of its part of a snapshot. */
 export const JOB_UPDATES_TYPE = 80
@@ -12,7 +13,7 @@ export interface Updated {
   readonly placedAt: number
 }
 
-/** A job of a queue is updated. Its step follows in the same batch, unless its own worker has saved a value. */
+/** A job of a queue is updated. Its step follows in the same batch, unless it gets only a new value. */
 export interface JobUpdatedRecord extends Updated {
   readonly kind: 'jobUpdated'
   readonly rowId: number
@@ -80,6 +81,14 @@ export class JobUpdates {
   *rows(): Generator<Row> {
     for (const [rowId, placedAt] of this.places) yield [rowId, this.copiesOf(rowId), placedAt]
   }
+}
+
+/** The record that gives a job the value at `at` in place of its last new one. The job takes no step. */
+export function recordOfNewValue(updates: JobUpdates, job: Job, at: number): JobUpdatedRecord {
+  const { rowId, offset, attributes, wait } = job
+  const copies = [...updates.copiesOf(rowId).filter((copy) => copy !== updates.sources.get(offset)), at]
+  const placedAt = updates.placeOf(rowId)
+  return { kind: 'jobUpdated', rowId, topic: attributes.topic, placedAt, dueMs: wait?.dueMs ?? 0, copies }
 }
 
 /** Reads the next of {@link JobUpdates.rows}. */

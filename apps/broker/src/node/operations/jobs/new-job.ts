@@ -13,6 +13,7 @@ import {
   promotedTopicOf,
   RECORD_HEADERS_MAX,
   recordBytesBound,
+  replacingOptions,
   stoppingRuleOf,
   withZeroForNone,
 } from '@gomq/protocol'
@@ -56,6 +57,7 @@ const SHARED_OPTIONS: readonly ((job: CheckedJob) => unknown)[] = [
   ({ terms }) => terms.group,
   ({ terms }) => terms.keepMs,
   ({ terms }) => terms.isUniqueWhileWaiting,
+  ({ terms }) => terms.isReplacing,
   ({ followUpOf }) => followUpOf,
 ]
 
@@ -80,7 +82,9 @@ export function checkJob(
   const headers = { ...fields.headers, [JOB_HEADER]: id }
   if (Object.keys(headers).length > RECORD_HEADERS_MAX)
     refuse(`a job has at most ${RECORD_HEADERS_MAX - 1} headers, because its id is one more`)
-  const given = publishRequestOf({ ...fields, topic, headers, qos: 1, retain: false } as PublishFields, messageBytesMax)
+  const replacing = replacingOptions(group, fields)
+  const message = { ...(replacing ?? fields), topic, headers, qos: 1, retain: false } as PublishFields
+  const given = publishRequestOf(message, messageBytesMax)
   checkPublisher(requester, given, broker.users)
   const children = after?.length ? [...after] : null
   // A job that waits for others is stored as a delayed message.
@@ -92,6 +96,7 @@ export function checkJob(
     onChildFailure: children && stoppingRuleOf(onChildFailure),
     borrowed: children?.flatMap((child, i) => (duplicates.has(child) ? i : [])),
     isUniqueWhileWaiting: uniqueWhile === 'waiting',
+    isReplacing: replacing !== undefined,
     settings: fields.settings && withZeroForNone(fields.settings),
   }
   return { publish, id, name: unique ?? null, terms, followUpOf: fields.followUpOf }
