@@ -385,6 +385,7 @@ export {
   type JobHolder,
   type JobSelection,
   type JobUpdate,
+  KEY_FILTER_LENGTH_MAX,
   LISTED_WORKERS_MAX,
   type ListedWorker,
   type LoggedLine,

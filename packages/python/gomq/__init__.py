@@ -17,6 +17,7 @@ from ._errors import (
     UnavailableError,
     WaitTimeoutError,
 )
+from ._filter import JobFilter
 from ._handle import JobHandle, JobStatus, OutputItem
 from ._job import AsyncJob, Handler, Job
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes
@@ -39,6 +40,7 @@ __all__ = [
     'Job',
     'JobCancelledError',
     'JobDeadError',
+    'JobFilter',
     'JobHandle',
     'JobOptions',
     'JobStatus',

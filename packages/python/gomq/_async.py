@@ -10,6 +10,7 @@ from collections.abc import AsyncIterator, Callable, Iterable
 from typing import TYPE_CHECKING, Generic, TypeVar
 
 from ._client import Client, Queue, connect
+from ._filter import JobFilter, filter_fields
 from ._handle import JobHandle, JobStatus, OutputItem, Result_co, Wait, deadline_in
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes, new_schedule
 from ._schedules import Schedule
@@ -88,6 +89,27 @@ class AsyncQueue:
     def job(self, id: str) -> AsyncJobHandle:
         """See `Queue.job`."""
         return AsyncJobHandle(self._queue.job(id))
+
+    async def jobs(
+        self, *, states: Iterable[str] | None = None, **conditions: Unpack[JobFilter]
+    ) -> AsyncIterator[AsyncJobHandle]:
+        """See `Queue.jobs`."""
+        pages = self._queue._pages(filter_fields(self.name, states, conditions))
+        while (page := await _call(self._queue, lambda: next(pages, None))) is not None:
+            for job in page:
+                yield AsyncJobHandle(job)
+
+    async def counts(self, **conditions: Unpack[JobFilter]) -> dict[str, int]:
+        """See `Queue.counts`."""
+        return await _call(self._queue, lambda: self._queue.counts(**conditions))
+
+    async def cancel(self, *, states: Iterable[str], **conditions: Unpack[JobFilter]) -> int:
+        """See `Queue.cancel`."""
+        return await _call(self._queue, lambda: self._queue.cancel(states=states, **conditions))
+
+    async def remove(self, *, states: Iterable[str], **conditions: Unpack[JobFilter]) -> int:
+        """See `Queue.remove`."""
+        return await _call(self._queue, lambda: self._queue.remove(states=states, **conditions))
 
     async def schedule(
         self, name: str, when: ScheduleTimes, value: object = None, **options: Unpack[ScheduledJobOptions]

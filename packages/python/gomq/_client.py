@@ -10,6 +10,7 @@ from collections.abc import Callable, Coroutine, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Literal, ParamSpec, TypeVar, cast, overload
 
 from ._errors import GomqError
+from ._filter import JobFilter, filter_fields
 from ._handle import JobHandle, deadline_in
 from ._job import Handlers
 from ._options import (
@@ -153,6 +154,22 @@ class Queue:
         """Returns the job with this id, without asking the broker."""
         return JobHandle(self._transport, self._timeout, id)
 
+    def jobs(self, *, states: Iterable[str] | None = None, **conditions: Unpack[JobFilter]) -> Iterator[JobHandle]:
+        """Yields the matching jobs, the oldest first. It asks the broker page by page."""
+        return (job for page in self._pages(filter_fields(self.name, states, conditions)) for job in page)
+
+    def counts(self, **conditions: Unpack[JobFilter]) -> dict[str, int]:
+        """The number of matching jobs in each state."""
+        return dict(self._read('jobs/counts', filter_fields(self.name, None, conditions)))
+
+    def cancel(self, *, states: Iterable[str], **conditions: Unpack[JobFilter]) -> int:
+        """Cancels the matching jobs, and returns their number."""
+        return self._change_all('cancel', 'cancelled', filter_fields(self.name, states, conditions))
+
+    def remove(self, *, states: Iterable[str], **conditions: Unpack[JobFilter]) -> int:
+        """Removes the matching jobs with their results, and returns their number. `inWork` is not allowed."""
+        return self._change_all('remove', 'removed', filter_fields(self.name, states, conditions))
+
     def schedule(
         self, name: str, when: ScheduleTimes, value: object = None, **options: Unpack[ScheduledJobOptions]
     ) -> None:
@@ -207,7 +224,7 @@ class Queue:
             raise ValueError('tenant is empty; leave it out to list all tenants')
         query = {'name': self._group, 'tenant': tenant, 'limit': limit}
         try:
-            answer = self._transport.request('GET', 'groups/tenants', query, deadline=deadline_in(self._timeout))
+            answer = self._read('groups/tenants', query)
         except GomqError as error:
             if error.code != 'NO_SUCH_GROUP':
                 raise
@@ -264,6 +281,23 @@ class Queue:
             request['settings'] = self._settings
         answer = self._enqueue('jobs/add-all', request, deadline)
         return [self._handle_of(added) for added in answer['jobs']]
+
+    def _pages(self, query: Mapping[str, object]) -> Iterator[list[JobHandle]]:
+        page = None
+        while page is None or page.get('next') is not None:
+            page = self._read('jobs/list', {**query, 'after': page and page['next']})
+            yield [self.job(item['id']) for item in page['items']]
+
+    def _change_all(self, action: str, count: str, request: object) -> int:
+        try:
+            return int(self._store('PUT', f'jobs/{action}-all', request)[count])
+        except GomqError as error:
+            if error.code != 'NO_SUCH_GROUP':
+                raise
+            return 0
+
+    def _read(self, path: str, query: Mapping[str, object]) -> Any:
+        return self._transport.request('GET', path, query, deadline=deadline_in(self._timeout))
 
     def _schedule(self, schedule: Mapping[str, object]) -> None:
         request = {**schedule, 'settings': self._settings}

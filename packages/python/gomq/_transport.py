@@ -138,7 +138,7 @@ class Transport:
         if isinstance(content, bytes):
             headers['Content-Type'] = 'application/json'
         else:
-            path += '?' + urlencode({name: value for name, value in content.items() if value is not None})
+            path += '?' + urlencode({name: value for name, value in content.items() if value is not None}, doseq=True)
         line = line or Line()
         while True:
             index = self._current

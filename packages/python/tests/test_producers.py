@@ -32,6 +32,41 @@ def new_queue(connect=gomq.connect, **settings):
 
 @needs_broker
 class ProducerTest(unittest.TestCase):
+    def test_the_newest_payload_replaces_the_waiting_one(self):
+        queue = new_queue()
+        first = queue.add(1, unique='doc', replace=True)
+        later = queue.add_all([2, 3], unique='doc', replace=True)
+        self.assertEqual([(job.id, job.is_duplicate) for job in later], [(first.id, True)] * 2)
+        self.assertEqual(first.status().value, 3)
+
+    def test_jobs_are_found_cancelled_and_removed_by_their_key(self):
+        queue = new_queue()
+        self.assertEqual(queue.remove(states=['queued'], key='a'), 0)
+        added = queue.add_all(range(150), key='a')
+        queue.add_all([queue.prepare(0, key='ab'), queue.prepare(0)])
+        found = queue.jobs(key='a', states=['queued', 'delayed'])
+        self.assertEqual([job.id for job in found], [job.id for job in added])
+        for wrong in [{'key': None}, {'key': ''}, {'states': []}, {'states': 'queued'}]:
+            with self.assertRaises(ValueError):
+                queue.remove(**{'states': ['queued'], **wrong})
+        with self.assertRaises(gomq.GomqError):
+            queue.remove(states=None, key='a')
+        self.assertEqual(queue.cancel(states=['queued'], key='a'), 150)
+        self.assertEqual(queue.counts(key='a')['cancelled'], 150)
+        self.assertEqual(queue.remove(states=['queued', 'cancelled'], key='a'), 150)
+        self.assertEqual(queue.counts()['queued'], 2)
+
+    def test_an_async_queue_replaces_and_finds_jobs(self):
+        async def run():
+            queue = new_queue(gomq.connect_async)
+            await asyncio.gather(*(queue.add(value, unique='a', replace=True) for value in range(5)), queue.add(9))
+            self.assertEqual([(await job.status()).value async for job in queue.jobs(key='a')], [4])
+            self.assertEqual(await queue.cancel(states=['queued'], key='a'), 1)
+            self.assertEqual(await queue.remove(states=['cancelled'], key='a'), 1)
+            self.assertEqual(sum((await queue.counts()).values()), 1)
+
+        asyncio.run(run())
+
     def test_the_status_has_the_value_and_the_tenant(self):
         queue = new_queue()
         for value in [{'id': 2**63}, 'text', b'text', b'\xff', None]:

@@ -14,7 +14,7 @@ export type NativeOperation = Extract<
   | 'retryNow'
   | 'cancelDelayed'
   | 'deliverDelayed'
-  | `${'retry' | 'run' | 'remove'}Jobs`
+  | `${'retry' | 'run' | 'cancel' | 'remove'}Jobs`
 >
 
 /** The admin operations that have a packet only if the group is a queue. */
@@ -44,6 +44,7 @@ const OF_JOBS = {
 const OF_MANY: Partial<Record<string, NativeOperation>> = {
   retry: 'retryJobs',
   runNow: 'runJobs',
+  cancel: 'cancelJobs',
   remove: 'removeJobs',
 }
 
@@ -54,6 +55,7 @@ const OF_QUEUES = {
   get: 'getJob',
   retry: 'retryJob',
   runNow: 'runJob',
+  cancel: 'cancelJob',
   remove: 'removeJob',
   update: 'updateJob',
   complete: 'completeJob',

@@ -37,7 +37,10 @@ test('a suspended job keeps its payload and its name, without the option exclusi
   const approval = await mq.queue('approvals').add('', { delayMs: 3_600_000 })
   queue.work(async (job) => {
     if (job.value > 1 || job.checkpoint) return void ended.push(job.value)
-    await mq.transaction().suspend(job, { after: [approval], checkpoint: 'asked' }).commit()
+    await mq
+      .transaction()
+      .suspend(job, { after: [approval], checkpoint: 'asked' })
+      .commit()
   })
   await reaches(await queue.add(1, NEWEST), { state: 'blocked' })
   const later = await queue.add(2, NEWEST)

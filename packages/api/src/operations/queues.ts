@@ -6,6 +6,7 @@ import {
   JOB_NAME_BYTES_MAX,
   JOB_WAIT_MS_MAX,
   type JobState,
+  KEY_FILTER_LENGTH_MAX,
   RECEIPT_LENGTH_MAX,
   TENANT_BYTES_MAX,
 } from '@gomq/protocol'
@@ -177,12 +178,13 @@ const FILTER_FIELDS = {
   states,
   kind: textFilter(JOB_KIND_BYTES_MAX, 'Only jobs of this kind.'),
   tenant: textFilter(TENANT_BYTES_MAX, 'Only jobs of this tenant.'),
+  key: textFilter(KEY_FILTER_LENGTH_MAX, 'Only jobs with exactly this key; bytes in base64.'),
   since: time('at or after'),
   until: time('before'),
 }
 
 /** The jobs to count. */
-export interface JobCounting extends Omit<JobQuery, 'error' | 'errorKind' | 'payload' | 'key'>, JobParent {
+export interface JobCounting extends Omit<JobQuery, 'error' | 'errorKind' | 'payload'>, JobParent {
   /** First waits until none of these jobs is open, at most for so many milliseconds. */
   readonly waitMs?: number | undefined
   /** For an autoscaler: `queued` counts only the due jobs that another worker could start. */
@@ -194,7 +196,7 @@ export const countJobs: Operation<JobCounting, JobCounts> = {
   path: '/v1/jobs/counts',
   permission: 'user',
   summary:
-    "Exact job counts by state, for all queues, one queue, a group or a job's children. Users who may read or enqueue get the totals; by kind, tenant or time they count the jobs that they may list. Monitors count all, but not by kind or tenant.",
+    "Exact job counts by state, for all queues, one queue, a group or a job's children. Users who may read or enqueue get the totals; by kind, tenant, key or time they count the jobs that they may list. Monitors count all, but not by kind, tenant or key.",
   input: {
     ...FILTER_FIELDS,
     parent,
@@ -207,15 +209,12 @@ export const countJobs: Operation<JobCounting, JobCounts> = {
   problems: [403, 404],
 }
 
-const KEY_LENGTH_MAX = 100_000
-
 const QUERY_FIELDS = {
   ...FILTER_FIELDS,
   payload: textFilter(
     ERROR_KIND_LENGTH_MAX,
     'Only jobs with this text in the first MiB of their payload, ignoring case. `order 7` also finds `order-7`.',
   ),
-  key: textFilter(KEY_LENGTH_MAX, 'Only jobs with exactly this key; bytes in base64.'),
   error: textFilter(ERROR_KIND_LENGTH_MAX, 'Only jobs with this text in their error or its causes, ignoring case.'),
   errorKind: text(ERROR_KIND_LENGTH_MAX, 'Only jobs whose error has this `kind` of `GET /v1/groups/dead/causes`.'),
 }

@@ -40,6 +40,7 @@ export {
 } from './jobs/job.js'
 export type { JobDetails } from './jobs/job-details.js'
 export type {
+  JobCancelOptions,
   JobChangeFilter,
   JobCounts,
   JobFilter,

@@ -60,7 +60,17 @@ export class JobBench extends GroupBench {
         dedupeId === undefined ? null : { ids: [dedupeId], dedupeMs: 60_000, isReplacing, callId: 1 },
       ),
       jobs: jobs.map(
-        ({ number, group = 'g', keepMs = 60_000, name, after, laterParent, onChildFailure, settings, isReplacing }) => ({
+        ({
+          number,
+          group = 'g',
+          keepMs = 60_000,
+          name,
+          after,
+          laterParent,
+          onChildFailure,
+          settings,
+          isReplacing,
+        }) => ({
           group,
           settings,
           keepMs,

@@ -156,7 +156,8 @@ test('with unique and replace the waiting job gets the last payload', async () =
   const { outbox, commit, relay, drained, mq } = await setUp()
   const queue = mq.queue('q')
   relay()
-  for (const value of ['a', 'b', 'c']) await commit((tx) => outbox.add(tx, queue, value, { unique: 'n', replace: true }))
+  for (const value of ['a', 'b', 'c'])
+    await commit((tx) => outbox.add(tx, queue, value, { unique: 'n', replace: true }))
   await drained()
   expect((await queue.page()).jobs).toMatchObject([{ value: 'c', key: 'n' }])
 })
@@ -279,6 +280,21 @@ test('a job is not added if its transaction ends while an asynchronous schema ch
   await add(() => client.query('select'))
   await expect(add(() => client.query('commit'))).rejects.toThrow('the transaction has ended')
   expect(await outbox.status(pool)).toMatchObject({ waiting: 1 })
+})
+
+test('a row that has replaced a payload does not do so again after a newer one', async () => {
+  const { outbox, pool, mq, table, commit, relayAll } = await setUp()
+  const [queue, options] = [mq.queue('q'), { unique: 'n', replace: true }]
+  const job = await queue.add('first', options)
+  await commit((client) => outbox.add(client, queue, 'second', options))
+  const { rows } = await pool.query(`select json_agg(o)::text as copy from ${table('outbox')} o`)
+  await relayAll()
+  await queue.add('third', options)
+  const copied = `select * from json_populate_recordset(null::${table('outbox')}, $1)`
+  await pool.query(`insert into ${table('outbox')} overriding system value ${copied}`, [rows[0].copy])
+  await pool.query(`delete from ${table('sent')}`)
+  await relayAll()
+  expect((await queue.page()).jobs).toMatchObject([{ id: job.id, value: 'third' }])
 })
 
 test('a removed job is not added again when its row is sent again, and its names are free', async () => {

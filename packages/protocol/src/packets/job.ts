@@ -147,8 +147,8 @@ export interface BatchJobs {
   /** For a queue's job in a batch of its own: the checkpoint that it had in an earlier log, as msgpack. */
   readonly checkpoint?: Uint8Array | null | undefined
   /**
-   * With the feature `newest-jobs`, for a queue: a job with a name gives its payload to the newest open job of that name,
-   * and is its duplicate. If that job may have started, the new one is stored.
+   * With the feature `newest-jobs`, for a queue: a job with a name gives its payload to the newest open job of that
+   * name, and is its duplicate. If that job may have started, the new one is stored.
    */
   readonly isReplacing?: boolean | null | undefined
 }

@@ -47,10 +47,14 @@ const ACTIONS = [
   'unhold',
   'write',
   'complete',
+  'cancel',
 ] as const
 
 /** The most names of queues in a packet. */
 export const NAMED_QUEUES_MAX = 10_000
+
+/** The longest key in a filter of jobs. */
+export const KEY_FILTER_LENGTH_MAX = 100_000
 
 /** Which jobs of a queue or a group are meant, and from where on. */
 export interface JobSelection {
@@ -78,6 +82,8 @@ export interface JobSelection {
   readonly isByEnd?: boolean | null | undefined
   /** The `nextMs` of the page before. */
   readonly afterMs?: number | null | undefined
+  /** With the feature `newest-jobs`: only jobs with this text as their key. Not together with `skip`. */
+  readonly key?: string | null | undefined
 }
 
 /** A change of a queue's job. What is nil stays as it is. */
@@ -128,6 +134,7 @@ export interface LoggedLine {
  *
  * - `counts`: the number of jobs in each state.
  * - `list`: a page of the `selection`. `get`: the job with the `id`.
+ * - `cancel`, with the feature `newest-jobs`, cancels the next jobs of the `selection`.
  * - `retry` opens the dead job with the `id`, and `runNow` ends the wait of a delayed or retrying one.
  * - `remove`: removes the job with the `id`, or else a page of the `selection`. The broker chooses the page's size.
  * - `create`, `pause`, `resume`: only for a queue. Each makes it with the `settings` if it does not exist.
@@ -282,6 +289,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
         queues,
         isByEnd: addedLater(bool),
         afterMs: addedLater(counter),
+        key: addedLater(text(KEY_FILTER_LENGTH_MAX)),
       }),
     ),
     settings: nullable(groupSettingsField),

@@ -39,7 +39,10 @@ interface ReplacingOptions extends DedupeOptions {
  * default key, so that the retry of an older payload cannot run after a newer one.
  * @throws GomqError INVALID_ARGUMENT
  */
-export function replacingOptions<Options extends ReplacingOptions>(group: string, options: Options): Options | undefined {
+export function replacingOptions<Options extends ReplacingOptions>(
+  group: string,
+  options: Options,
+): Options | undefined {
   const { unique, replace, uniqueWhile, key, after, ttlMs } = options
   if (unique == null || Number(replace) !== 1 || options.dedupeId != null) return undefined
   if (!isOfQueue(group)) refuse('replace with unique needs a queue')

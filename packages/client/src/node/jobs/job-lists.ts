@@ -6,6 +6,7 @@ import {
   type JobSelection,
   type JobState,
   jobTopicOf,
+  KEY_FILTER_LENGTH_MAX,
   LISTED_JOBS_MAX,
   type QueuerespPacket,
   shown,
@@ -23,6 +24,7 @@ import {
   oneOf,
   refuse,
   refuseEmptyFilters,
+  text,
 } from '../options/option-rules.js'
 import type { Time, WithoutTemporal } from '../options/temporal.js'
 import { after, atMost } from '../timer.js'
@@ -36,7 +38,7 @@ export type JobCounts = Readonly<Record<JobState, number>>
 
 /**
  * Selects jobs for lists and counts. A job must meet all conditions. A field that is `undefined` counts as left out,
- * except `tenant`: a variable that is not set must not show the jobs of all tenants.
+ * except `tenant` and `key`: a variable that is not set must not show the jobs of everyone.
  */
 export interface JobFilter {
   /** Only jobs in one of these states; all by default. An empty list is refused. */
@@ -45,6 +47,8 @@ export interface JobFilter {
   readonly kind?: string | undefined
   /** Only jobs that were added with this `tenant`. */
   readonly tenant?: string
+  /** Only jobs that were added with exactly this text as their `key`. */
+  readonly key?: string
   /** Only jobs that finished at or after this time. An open job counts from when it was added or last queued. */
   readonly since?: Time | undefined
   /** The same, before this time. A number is ms since 1970. */
@@ -57,6 +61,12 @@ export type JobChangeFilter = { readonly [Name in keyof JobFilter]: NonNullable<
 /** Which jobs `remove` removes. As for `retry`, no field may be `undefined`. */
 export interface JobRemoveOptions extends JobChangeFilter {
   /** Jobs in one of these states. `inWork` is not allowed. */
+  readonly states: readonly JobState[]
+}
+
+/** Which jobs `cancel` cancels. As for `retry`, no field may be `undefined`. */
+export interface JobCancelOptions extends JobChangeFilter {
+  /** Jobs in one of these states. */
   readonly states: readonly JobState[]
 }
 
@@ -83,7 +93,7 @@ export interface JobPage<Details = JobDetails> {
 /** A group, the groups of some queues, or null for all queues. */
 type Scope = string | string[] | null
 
-const FILTER_NAMES = ['states', 'kind', 'tenant', 'since', 'until']
+const FILTER_NAMES = ['states', 'kind', 'tenant', 'key', 'since', 'until']
 const LIST_NAMES = [...FILTER_NAMES, 'order', 'sortBy', 'skip', 'limit']
 
 /** The longest pause between two counts of `whenEmpty`, in ms. */
@@ -92,8 +102,11 @@ const COUNT_AGAIN_MS_MAX = 250
 /** Number of jobs in a page by default, and in one request to a single queue. */
 const PAGE_JOBS = 100
 
+const CHANGED = { retry: 'retried', cancel: 'cancelled', remove: 'removed' } as const
+
 const ORDER = oneOf('oldest', 'newest')
 const SORT_BY = oneOf('added', 'ended')
+const KEY = text(KEY_FILTER_LENGTH_MAX)
 const SKIP = integer(0, Number.MAX_SAFE_INTEGER)
 const LIMIT = integer(1, Number.MAX_SAFE_INTEGER)
 
@@ -189,27 +202,35 @@ export async function* listJobs<Value, Result>(
   if (order != null && !ORDER.accepts(order)) refuse('order', order, ORDER.expected)
   if (sortBy != null && !SORT_BY.accepts(sortBy)) refuse('sortBy', sortBy, SORT_BY.expected)
   if (limit != null && !LIMIT.accepts(limit)) refuse('limit', limit, LIMIT.expected)
-  let selection = { ...selectionOf(scope, options), isNewestFirst: order === 'newest', skip: skip || null }
+  // The broker skips jobs before it reads their keys, so the client skips these.
+  let unwanted = options.key === undefined ? 0 : (skip ?? 0)
+  let selection = {
+    ...selectionOf(scope, options),
+    isNewestFirst: order === 'newest',
+    skip: (skip ?? 0) - unwanted || null,
+  }
   if (sortBy === 'ended') selection = { ...selection, isByEnd: true }
   // The broker looks at each queue for each request, so several queues are listed with few requests.
   const pageJobs = typeof scope === 'string' ? PAGE_JOBS : LISTED_JOBS_MAX
   let before: number | null | undefined
   for (let left = limit ?? Number.POSITIVE_INFINITY; left > 0;) {
-    selection = { ...selection, limit: Math.min(left, pageJobs) }
+    selection = { ...selection, limit: Math.min(left + unwanted, pageJobs) }
     const { jobs, next, ...page } = await askAboutQueue(port, groupIn(scope), { action: 'list', selection, before })
     before = page.before
-    for (const job of jobs) yield detailsOf(job)
+    const wanted = jobs.slice(unwanted)
+    for (const job of wanted) yield detailsOf(job)
     if (next === null) return
-    left -= jobs.length
+    unwanted -= jobs.length - wanted.length
+    left -= wanted.length
     selection = { ...selection, after: next, afterMs: page.nextMs, skip: null }
   }
 }
 
-/** Retries or removes jobs in portions. @returns their number */
+/** Retries, cancels or removes jobs in portions. @returns their number */
 export async function changeJobs(
   port: JobPort,
   scope: Scope,
-  action: 'retry' | 'remove',
+  action: 'retry' | 'cancel' | 'remove',
   filter: JobFilter,
 ): Promise<number> {
   const selection = selectionOf(null, checkNames(action, filter === undefined ? {} : filter, FILTER_NAMES))
@@ -218,7 +239,7 @@ export async function changeJobs(
   let count = 0
   const explain = (cause: unknown) => {
     if (count === 0 || GomqError.from(cause).code !== 'TIMEOUT') throw cause
-    const message = `${count} jobs were ${action === 'retry' ? 'retried' : 'removed'} before the broker stopped answering; call ${action} again for the others`
+    const message = `${count} jobs were ${CHANGED[action]} before the broker stopped answering; call ${action} again for the others`
     throw new GomqError('OUTCOME_UNKNOWN', message, { cause, retriable: true })
   }
   for (const group of [scope ?? (await askAboutQueue(port, '', { action: 'queues' })).queues!].flat()) {
@@ -249,7 +270,9 @@ function timeOf(name: string, time: Date | number | undefined): number | null {
 
 function selectionOf(scope: Scope, filter: WithoutTemporal<JobFilter>): JobSelection {
   refuseEmptyFilters('read', filter, FILTER_NAMES)
-  const { states, kind, tenant, since, until } = filter
+  const { states, kind, tenant, key, since, until } = filter
+  if (key !== undefined && (key === '' || !KEY.accepts(key)))
+    refuse('key', key, 'the text that the jobs have as their key')
   // Refuses what no job can have.
   jobTopicOf('', { kind, tenant })
   const named = new Set(listOf('states', states ?? [], "an array such as ['dead']").map(checkState))
@@ -259,6 +282,7 @@ function selectionOf(scope: Scope, filter: WithoutTemporal<JobFilter>): JobSelec
     states: [...named],
     kind: kind ?? null,
     tenant: tenant ?? null,
+    key,
     isNewestFirst: false,
     after: null,
     limit: 1,

@@ -18,8 +18,7 @@ export interface SuspendOptions<State = unknown> {
   /**
    * With `true` the job keeps its key and its `unique` name until it has finished, and only its own descendants may use
    * them. With `false` other jobs may run meanwhile. A job with a key must give it, unless it is exclusive already,
-   * or the key is its `unique` name.
-   * A job that has only a name keeps it by default.
+   * or the key is its `unique` name. A job that need not give it keeps its name by default.
    */
   readonly exclusive?: boolean | undefined
 }

@@ -1,5 +1,6 @@
 import type { JobDetails } from '../jobs/job-details.js'
 import type {
+  JobCancelOptions,
   JobChangeFilter,
   JobCounts,
   JobFilter,
@@ -56,6 +57,7 @@ export interface KindQueue<K extends JobKinds>
     | 'work'
     | 'schedule'
     | 'jobs'
+    | 'cancel'
     | 'remove'
     | 'counts'
     | 'page'
@@ -97,6 +99,8 @@ export interface KindQueue<K extends JobKinds>
   jobs<N extends Names<K> = Names<K>>(
     options?: OfKind<JobListOptions, N>,
   ): AsyncGenerator<Details<K, N>, void, undefined>
+  /** As `queue.cancel`. */
+  cancel(options: OfKind<JobCancelOptions, Names<K>>): Promise<number>
   /** As `queue.remove`. */
   remove(options: OfKind<JobRemoveOptions, Names<K>>): Promise<number>
   /** See `Queue.counts`. */

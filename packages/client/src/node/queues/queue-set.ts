@@ -3,6 +3,7 @@ import type { JobPort } from '../jobs/job.js'
 import { Job } from '../jobs/job.js'
 import type { JobDetails } from '../jobs/job-details.js'
 import type {
+  JobCancelOptions,
   JobChangeFilter,
   JobCounts,
   JobFilter,
@@ -51,6 +52,11 @@ export class QueueSet {
   /** See `queue.retry`. */
   retry(filter: JobChangeFilter = {}): Promise<number> {
     return changeJobs(this.#port, this.#groups, 'retry', filter)
+  }
+
+  /** See `queue.cancel`. */
+  cancel(options: JobCancelOptions): Promise<number> {
+    return changeJobs(this.#port, this.#groups, 'cancel', options)
   }
 
   /** See `queue.remove`. */

@@ -13,6 +13,7 @@ import { Group, type GroupPort, type TenantListOptions } from '../groups/group.j
 import type { FoundJob, Job } from '../jobs/job.js'
 import { askAboutQueue, type JobDetails } from '../jobs/job-details.js'
 import type {
+  JobCancelOptions,
   JobChangeFilter,
   JobCounts,
   JobFilter,
@@ -314,6 +315,15 @@ export class Queue<Value = unknown, Result = unknown, Input = Value, Returned = 
   /** Retries the matching dead jobs, as `job.retry` does, and resolves with their number. */
   retry(filter: JobChangeFilter = {}): Promise<number> {
     return changeJobs(this.#port, this[internal.target].group, 'retry', filter)
+  }
+
+  /**
+   * Cancels the jobs in some states as `job.cancel` does, and resolves with their number.
+   *
+   *     await reminders.cancel({ key: 'order-7', states: ['queued', 'delayed'] })
+   */
+  cancel(options: JobCancelOptions): Promise<number> {
+    return changeJobs(this.#port, this[internal.target].group, 'cancel', options)
   }
 
   /** Removes the jobs in some states, and resolves with their number. See {@link Group.remove}. */

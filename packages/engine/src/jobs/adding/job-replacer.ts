@@ -19,6 +19,7 @@ import { storedRecord } from '../../records/stored-record.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { recordOfNewValue } from '../../state/jobs/job-updates.js'
+import { hasCheckpoint } from '../../state/jobs/jobs.js'
 import { diagnosisOf } from '../maintenance/job-diagnosis.js'
 import type { CommandWaits } from '../operating/command-waits.js'
 import type { NewJob } from './job-duplicates.js'
@@ -60,8 +61,8 @@ export class JobReplacer {
     const { groups } = this.#parts
     const { rowId, attributes, stage, offset } = job
     if (!mayChangeJob(principal, attributes) || attributes.ttlMs > 0 || job.wait !== undefined) return false
-    if (job.attempt > 0 || jobs.hasSuspended(rowId) || state.jobs.hasStarted(rowId)) return false
-    if (groups.isErasing || this.#isBusy(job, nowMs)) return false
+    if (job.attempt > 0 || jobs.hasSuspended(rowId) || hasCheckpoint(state.jobs, rowId)) return false
+    if (jobs.outputs.of(rowId) !== undefined || groups.isErasing || this.#isBusy(job, nowMs)) return false
     if (jobs.committed(rowId) === undefined) return true
     if (jobs.isPending(rowId) || diagnosisOf(state, groups, job, nowMs, nowMs) !== 'open') return false
     if (stage !== 'queued') return true
@@ -110,7 +111,10 @@ export class JobReplacer {
   /** The message of the new job, with the id of the earlier job. That job gets no key if it has none. */
   #batchFor({ rowId, attributes }: JobRow, { batch, position }: NewJob): Replacement['batch'] {
     const { jobs, options } = this.#context
-    const record = storedRecord(options.inflate ? readableBatch(batch, options.inflate, options.crc32) : batch, position)
+    const record = storedRecord(
+      options.inflate ? readableBatch(batch, options.inflate, options.crc32) : batch,
+      position,
+    )
     const key = jobs.keyHashOf(rowId) === undefined ? null : record.key
     const id = record.headers?.[JOB_HEADER] === undefined ? undefined : jobs.idOf(rowId)!
     const headers = id === undefined ? record.headers : { ...record.headers, [JOB_HEADER]: id }
@@ -118,7 +122,10 @@ export class JobReplacer {
     const flags = (attributesOf(batch) & Attribute.QOS_MASK) | (key === null ? 0 : Attribute.KEYED)
     const builder = new BatchBuilder(topic, flags, RESULT_TTL_MS)
     builder.append({ ...record, key, headers, checkpoint: undefined })
-    return { batch: builder.finish({ baseTimestampMs: baseTimestampMsOf(batch), ...NO_PRODUCER }, options.crc32), topic }
+    return {
+      batch: builder.finish({ baseTimestampMs: baseTimestampMsOf(batch), ...NO_PRODUCER }, options.crc32),
+      topic,
+    }
   }
 }
 

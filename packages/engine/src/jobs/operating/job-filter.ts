@@ -1,8 +1,10 @@
 import type { DecodedRecord, JobState } from '@gomq/protocol'
 import { JOB_STATES, type JobSelection, jobTraitsOf } from '@gomq/protocol'
 import type { JobChooser } from '../../job-table/sorted-jobs.js'
+import { orderNameOf } from '../../records/message-key.js'
 import type { JobAttributes } from '../../state/jobs/job.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
+import { hashOfMessageKey } from '../../state/jobs/message-keys.js'
 
 /** A selection of jobs, with the conditions that only the admin API has. A job must meet all. */
 export interface JobFilter extends JobSelection {
@@ -26,13 +28,35 @@ export interface ChangedJobs {
 }
 
 /** The part of a selection that says which jobs are meant. */
-export type JobConditions = Pick<JobSelection, 'states' | 'kind' | 'tenant' | 'sinceMs' | 'untilMs' | 'queues'>
+export type JobConditions = Pick<
+  JobFilter,
+  'states' | 'kind' | 'tenant' | 'sinceMs' | 'untilMs' | 'queues' | 'key' | 'hasMessage'
+>
 
 /** Every job meets these. */
 export const NO_CONDITIONS: JobConditions = { states: [], kind: null, tenant: null }
 
-/** Returns a function that tells whether the stored job with a row id is allowed, and has the kind, tenant and time. */
+/** The condition for which a job's message must be read; undefined: there is none. */
+export function messageFilter({ key, hasMessage }: JobConditions): JobFilter['hasMessage'] {
+  return key == null ? hasMessage : (record) => record.key === key && (hasMessage?.(record) ?? true)
+}
+
+/**
+ * Returns a function that tells whether the stored job with a row id is allowed, has the kind, tenant and time, and may
+ * have the key. Only {@link messageFilter} is sure of the key.
+ */
 export function jobChooser(
+  jobs: Jobs,
+  conditions: JobConditions,
+  isAllowed: (attributes: JobAttributes) => boolean,
+): JobChooser {
+  const fits = rowChooser(jobs, conditions, isAllowed)
+  if (conditions.key == null) return fits
+  const hash = hashOfMessageKey(orderNameOf({}, '', conditions.key)!)
+  return (rowId, attributes) => (jobs.orderKeys.get(rowId) ?? hash) === hash && fits(rowId, attributes)
+}
+
+function rowChooser(
   { rows }: Jobs,
   conditions: JobConditions,
   isAllowed: (attributes: JobAttributes) => boolean,

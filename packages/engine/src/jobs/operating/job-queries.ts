@@ -18,7 +18,7 @@ import type { Child } from './job-children.js'
 import { childrenOf } from './job-children.js'
 import type { JobErrors } from './job-errors.js'
 import type { JobConditions } from './job-filter.js'
-import { attributeFilter, type JobFilter, jobChooser, NO_CONDITIONS, statesOf } from './job-filter.js'
+import { attributeFilter, type JobFilter, jobChooser, messageFilter, NO_CONDITIONS, statesOf } from './job-filter.js'
 import type { JobPayloads } from './job-payloads.js'
 import { noLongerKept } from './job-refusals.js'
 import type { JobDetails, JobReports } from './job-reports.js'
@@ -38,6 +38,9 @@ export interface SelectedJobs {
 
 /** The jobs that also have the error and the payload of a filter, or why the log could not be read. */
 type FoundJobs = (SelectedJobs & Pick<JobPage, 'searched'>) | GomqError
+
+/** Gets one number for each of `JOB_STATES`, or why the log could not be read. */
+type Counted = (counts: number[] | GomqError) => void
 
 /** Some jobs of a selection. */
 export interface JobPage {
@@ -77,22 +80,27 @@ export class JobQueries {
   }
 
   /**
-   * Counts the jobs of the topics that the user may see or publish to. By kind, tenant or time it counts only those
-   * that {@link list} gives. A monitor counts all jobs of a group, as in the metrics, but not by kind or tenant.
+   * Counts the jobs of the topics that the user may see or publish to. By kind, tenant, key or time it counts only
+   * those that {@link list} gives. A monitor counts all jobs of a group, as in the metrics, but not by kind,
+   * tenant or key.
    * @param group  empty: the `queues` of the conditions
    * @param then  gets one number for each of `JOB_STATES`. A queue that does not exist yet has no jobs
    * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
    */
-  counts(principal: Principal, group: string, then: (counts: number[]) => void, given?: JobConditions): void {
+  counts(principal: Principal, group: string, then: Counted, given?: JobConditions): void {
     const conditions = given ?? NO_CONDITIONS
-    if (!principal.isMonitor || group === '' || (conditions.kind ?? conditions.tenant) !== null)
+    if (
+      !principal.isMonitor ||
+      group === '' ||
+      (conditions.kind ?? conditions.tenant ?? messageFilter(conditions)) != null
+    )
       return this.#count(principal, this.#groupsOf(principal, group, conditions), conditions, then)
     this.#checkKnown(group)
     this.#count(undefined, [group], conditions, then)
   }
 
   /** Like {@link counts}, for exactly the jobs that {@link list} gives. */
-  total(principal: Principal, group: string, then: (counts: number[]) => void, conditions: JobConditions): void {
+  total(principal: Principal, group: string, then: Counted, conditions: JobConditions): void {
     this.#count(principal, this.#groupsOf(principal, group, conditions), conditions, then, true)
   }
 
@@ -101,15 +109,25 @@ export class JobQueries {
     principal: Principal | undefined,
     groups: readonly string[],
     conditions: JobConditions,
-    then: (counts: number[]) => void,
+    then: Counted,
     isOfList = false,
   ): void {
     const { kind, tenant, sinceMs, untilMs } = conditions
     const [states, counts] = [statesOf(conditions), JOB_STATES.map(() => 0)]
     const add = (each: JobState, count: number) => (counts[JOB_STATES.indexOf(each)]! += count)
-    const isWanted = jobChooser(this.#context.state.jobs, conditions, (own) => !principal || maySeeJob(principal, own))
+    const isAllowed = (own: JobAttributes) => !principal || maySeeJob(principal, own)
+    const isWanted = jobChooser(this.#context.state.jobs, conditions, isAllowed)
+    const search = (after: number | null) =>
+      this.select(groups, { ...conditions, isNewestFirst: true, after, skip: 0, limit: 1 }, isAllowed, (found) => {
+        if (found instanceof GomqError) return then(found)
+        for (const job of found.rowIds.flatMap((rowId) => this.#context.jobs.committed(rowId) ?? []))
+          if (states.includes(job.state)) add(job.state, 1)
+        if (found.next === null) then(counts)
+        else this.#parts.sweep.whenSwept(() => search(found.next))
+      })
     const visit = (_: number, each: JobState) => add(each, 1) > 0
     this.#parts.sweep.whenSwept(() => {
+      if (messageFilter(conditions)) return search(null)
       if ((kind ?? tenant ?? sinceMs ?? untilMs) != null)
         return this.scans.run({ groups, states, isNewestFirst: true, after: null, isWanted, visit }, () => then(counts))
       for (const own of groups.map((name) => this.#countsFor(principal, name, isOfList)))
@@ -387,7 +405,8 @@ export class JobQueries {
   }
 
   /** Applies the conditions that need the log. */
-  #search({ rowIds, next }: SelectedJobs, { hasError, hasMessage }: JobFilter, then: (found: FoundJobs) => void): void {
+  #search({ rowIds, next }: SelectedJobs, filter: JobFilter, then: (found: FoundJobs) => void): void {
+    const [hasError, hasMessage] = [filter.hasError, messageFilter(filter)]
     if (!hasError && !hasMessage) return then({ rowIds, next })
     const end = (found: readonly number[] | GomqError) =>
       then(found instanceof GomqError ? found : { rowIds: found, next, searched: rowIds.length })
@@ -428,6 +447,6 @@ export class JobQueries {
 }
 
 /** Number of jobs in one step. A search reads the log, and few jobs may match, however small a page is. */
-function scannedAtOnce({ limit, hasError, hasMessage }: JobFilter): number {
-  return hasError || hasMessage ? LISTED_JOBS_MAX : limit
+function scannedAtOnce(filter: JobFilter): number {
+  return filter.hasError || messageFilter(filter) ? LISTED_JOBS_MAX : filter.limit
 }

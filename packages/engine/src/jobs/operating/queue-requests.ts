@@ -82,7 +82,12 @@ export class QueueRequests {
       case 'counts':
         return this.#count(principal, packet, answer)
       case 'total':
-        return queries.total(principal, group, (counts) => answer({ counts }), selectionOf(packet))
+        return queries.total(
+          principal,
+          group,
+          (counts) => answer(counts instanceof GomqError ? counts : { counts }),
+          selectionOf(packet),
+        )
       case 'queues':
         return answer({
           queues: queries.queuesWith((topic) => principal.mayPublish(topic) || principal.mayManage([topic])),
@@ -108,6 +113,9 @@ export class QueueRequests {
         return queries.list(principal, group, { ...selectionOf(packet), before: packet.before }, answer)
       case 'get':
         return queries.get(principal, address, (job) => answer(job instanceof GomqError ? job : { jobs: [job] }))
+      case 'cancel':
+        if (id !== null) throw new GomqError('INVALID_ARGUMENT', 'cancel takes a selection; cancel one job with JOBREQ')
+        return once((reply) => commands.changeAll(principal, group, { ...selectionOf(packet), action }, reply))
       case 'retry':
       case 'runNow':
       case 'remove':
@@ -134,10 +142,15 @@ export class QueueRequests {
     })
   }
 
-  #count(principal: Principal, { group, selection, soonMs }: QueuereqPacket, answer: (outcome: Outcome) => void): void {
+  #count(
+    principal: Principal,
+    { group, selection, soonMs }: QueuereqPacket,
+    answer: (outcome: Outcome | GomqError) => void,
+  ): void {
     const { queries, starts } = this.#parts
     if (soonMs != null) principal.reads(jobTopicOf(group, {}))
-    const then = (counts: number[]) => {
+    const then = (counts: number[] | GomqError) => {
+      if (counts instanceof GomqError) return answer(counts)
       const outcome = { counts, ...queries.pauseOf(group) }
       if (soonMs == null) answer(outcome)
       else starts.find(group, soonMs, (startsSoon) => answer({ ...outcome, startsSoon }))
@@ -204,6 +217,7 @@ function guardedQueue(action: string, name: string): GuardedGroup {
 }
 
 function selectionOf({ selection }: QueuereqPacket): NonNullable<QueuereqPacket['selection']> {
+  if (selection?.key != null && selection.skip) throw new GomqError('INVALID_ARGUMENT', 'skip does not work with key')
   if (selection != null) return selection
   throw new GomqError('INVALID_ARGUMENT', 'the request needs a selection of jobs')
 }

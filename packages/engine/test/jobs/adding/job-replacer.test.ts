@@ -89,7 +89,8 @@ test.for(seedsOf(1, 4))(
       const sent: NewJob[][] = []
       let [worker, held] = [100, [] as Handed[]]
       const join = () => bench.work(++worker, { settings: { maxAttempts: 1_000 }, messages: 10_000 }, QUEUE)
-      const send = (at: number) => bench.sendAdd(sent[at]!, CALLER, { call: { caller: 7, number: at + 1, floor: 0, heldMs: 0 } })
+      const send = (at: number) =>
+        bench.sendAdd(sent[at]!, CALLER, { call: { caller: 7, number: at + 1, floor: 0, heldMs: 0 } })
       const receive = () => {
         for (const handed of bench.takeHanded(worker)) {
           const [number, name] = [numberOf(handed), nameOf.get(numberOf(handed))!]

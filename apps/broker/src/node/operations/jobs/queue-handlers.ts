@@ -121,6 +121,7 @@ export function queueHandlers(
     countJobs: async ({ waitMs = 0, startable, ...query }, { requester, whenGone, willWait }) => {
       if (startable && String(Object.keys(query).filter((name) => Object(query)[name] !== undefined)) !== 'queue')
         refuse('startable counts a whole queue; give queue, and no filter')
+      if (query.key !== undefined && query.parent !== undefined) refuse('children cannot be counted by key; list them')
       if (waitMs > 0) willWait?.('watch')
       const endMs = broker.nowMs() + waitMs
       for (let gone: Promise<never>[] | undefined; ; requester.askAgain()) {

@@ -167,7 +167,11 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     countJobs: { input: { group: QUEUE }, outcomes: [OK, OK, NO], packet: ofQueue('counts', inStates()) },
     listJobs: { input: { group: QUEUE }, outcomes: READERS, packet: ofQueue('list', inStates()) },
     retryJobs: { input: { group: QUEUE }, outcomes: NONE, packet: ofQueue('retry', inStates()) },
-    cancelJobs: { input: { group: QUEUE, states: ['retrying'] }, outcomes: NONE },
+    cancelJobs: {
+      input: { group: QUEUE, states: ['retrying'] },
+      outcomes: NONE,
+      packet: ofQueue('cancel', inStates('retrying')),
+    },
     runJobs: {
       input: { group: QUEUE, states: ['retrying'] },
       outcomes: NONE,
@@ -373,6 +377,7 @@ function twinsOf(made: Scene): Twin[] {
     get: [['getJob', byId(3), ofQueue('get', byId(3))]],
     retry: [['retryJob', byId(3), ofQueue('retry', byId(3))]],
     runNow: [['runJob', byId(3), ofQueue('runNow', byId(3))]],
+    cancel: [['cancelJobs', { group: QUEUE, states: ['delayed'] }, ofQueue('cancel', inStates('delayed'))]],
     complete: [['completeJob', byId(3), ofQueue('complete', byId(3))]],
     update: [
       [
@@ -439,7 +444,7 @@ function gistOf(answer: Record<string, unknown>, name: OperationName): unknown {
   if (OPERATIONS[name].method === 'GET')
     return ((items ?? children ?? messages ?? tenants ?? schedules ?? jobs) as object[]).map(entryOf)
   if (name.endsWith('Jobs'))
-    return answer['removed'] ?? answer['retried'] ?? answer['hurried'] ?? (counts as number[])[0]
+    return answer['removed'] ?? answer['cancelled'] ?? answer['retried'] ?? answer['hurried'] ?? (counts as number[])[0]
   return answer['count'] ?? answer['retried'] ?? answer['cancelled'] ?? OK
 }
 
