@@ -74,6 +74,7 @@ export const REPORTED_TABLES: Readonly<Record<string, readonly number[]>> = {
   network: [0],
   recovery: [0],
   'flows-and-queues': [0],
+  steps: [0],
   'python-workers': [2_000],
   features: [100_000],
   'cold-backlog': [20_000],

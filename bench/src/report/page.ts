@@ -67,6 +67,11 @@ export function renderPage(results: Results): Map<string, string> {
       CAUSES.flows,
     ),
     ...sectionOf(
+      'Named steps',
+      'Each [step](../guides/queues/steps.md) returns 100 bytes at once, and is synced before the next begins. DBOS 5 stores its steps in PostgreSQL, and starts its workflows without a queue. _Ratio_ is how many times as fast GoMQ is.',
+      tables['steps'],
+    ),
+    ...sectionOf(
       'Python workers',
       'A worker runs a backlog of jobs of 500 bytes, whose handler returns a small result at once.',
       tables['python-workers'],

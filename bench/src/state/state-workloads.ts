@@ -10,6 +10,7 @@ import { ids } from './ids.js'
 import { jobOutput } from './job-output.js'
 import { jobs } from './jobs.js'
 import { memory } from './memory.js'
+import { namedSteps } from './named-steps.js'
 import { network } from './network.js'
 import { outboxRates } from './outbox.js'
 import { outputReaders } from './output-readers.js'
@@ -44,6 +45,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   previews,
   features,
   'flows-and-queues': flowsAndQueues,
+  steps: namedSteps,
   memory,
   capacity,
   'steady-load': steadyLoad,
