@@ -58,7 +58,11 @@ export async function drive(seed: number, brokers: Brokers): Promise<void> {
   for (const [i, job] of jobs.entries()) {
     const ledger = ledgers[i]!
     const { version, result } = (await resultWithRetries(job, ledger)) as { version: number; result: unknown }
-    expect({ job: i, result, faults: ledger.faults }).toEqual({ job: i, result: expectedOf(programs[i]!, version), faults: [] })
+    expect({ job: i, result, faults: ledger.faults }).toEqual({
+      job: i,
+      result: expectedOf(programs[i]!, version),
+      faults: [],
+    })
     expect([...ledger.children].filter(([, ids]) => ids.size > 1)).toEqual([])
     const output = (await allOf(job.output())).map((item) => (item.type === 'chunk' ? item.value : 'reset'))
     expect(output).toEqual(expect.arrayContaining([...ledger.stored].map(([step, run]) => `${step} ${run}`)))
@@ -146,7 +150,11 @@ class Workers {
   readonly #handler: (job: QueueJob<number>, deployment: Deployment) => Promise<unknown>
   readonly #running: Record<'close' | 'kill', () => Promise<void>>[] = []
 
-  constructor(brokers: Brokers, queue: string, handler: (job: QueueJob<number>, deployment: Deployment) => Promise<unknown>) {
+  constructor(
+    brokers: Brokers,
+    queue: string,
+    handler: (job: QueueJob<number>, deployment: Deployment) => Promise<unknown>,
+  ) {
     this.#brokers = brokers
     this.#queue = queue
     this.#handler = handler

@@ -21,7 +21,9 @@ export function programOf(choose: Choose, name = 'p', depth = 0): Part {
   const own = { name, versions: isChanged ? VERSIONS.filter(() => choose(2) === 0) : VERSIONS }
   const kind = depth === 0 ? 0 : choose(10)
   if (kind < 3 && depth < 3) {
-    const parts = Array.from({ length: 2 + choose(PARTS_MAX - 1) }, (_, i) => programOf(choose, `${name}.${i}`, depth + 1))
+    const parts = Array.from({ length: 2 + choose(PARTS_MAX - 1) }, (_, i) =>
+      programOf(choose, `${name}.${i}`, depth + 1),
+    )
     return { ...own, is: depth > 0 && choose(3) > 0 ? 'parallel' : 'sequence', parts }
   }
   if (kind < 7) return { ...own, is: 'step', failures: Math.max(0, choose(5) - 2) }

@@ -1,5 +1,5 @@
 import type { CommittedState } from '../state/committed-state.js'
-import { DOOMED, DROPPED_CHILDREN, hasFailed, type Job, type JobWait } from '../state/jobs/job.js'
+import { DOOMED, DROPPED_CHILDREN, hasFailed, type Job, type JobWait, needsChildren } from '../state/jobs/job.js'
 import type { JobRow } from '../state/jobs/job-transition.js'
 
 const NO_JOBS: readonly number[] = []
@@ -93,6 +93,14 @@ export class JobParents {
   planRelease(parent: number, ending: Map<number, number>): void {
     const children = this.#parents.get(parent)?.wait.after
     for (const child of children ? new Set(children) : NO_JOBS) ending.set(child, (ending.get(child) ?? 0) + 1)
+  }
+
+  /** Called first when this broker becomes the leader: groups ask why a parent dies, and no child may be forgotten. */
+  restore(): void {
+    for (const rowId of this.#state.jobs.parents) {
+      const job = this.#state.jobs.get(rowId)!
+      if (needsChildren(job)) this.register(rowId, job.wait!, job.attributes.group)
+    }
   }
 
   /** Does nothing if the parent keeps its children already. */

@@ -89,6 +89,11 @@ export class OutputBench extends QueueBench {
     return this.outcomeOf(run, this.sendWrite(run, sequence, chunks))
   }
 
+  /** Nothing commits. */
+  sendSteps(run: Run, sequence: number, chunks: Uint8Array[]): number {
+    return this.#send(run, { action: 'write', output: { sequence, chunks, isSteps: true } })
+  }
+
   save(run: Run, checkpoint: string): string | undefined {
     const update = { value: null, delay: null, priority: null, checkpoint: bytesOf(checkpoint) }
     return this.outcomeOf(run, this.#send(run, { action: 'update', update }))

@@ -131,11 +131,6 @@ export class JobSweeper implements Timed, TableWatcher {
     this.#isLeading = true
     this.#ledSinceMs = this.#context.delivery.nowMs
     for (const { name } of groups.values()) this.#hasNewKeep(name)
-    // First, so that no child is forgotten before its parent is looked at.
-    for (const rowId of jobs.parents) {
-      const job = jobs.get(rowId)!
-      if (needsChildren(job)) this.#parts.parents.register(rowId, job.wait!, job.attributes.group)
-    }
     for (const [rowId, exclusion] of jobs.suspensions.exclusions)
       this.#context.jobs.exclusive.restore(jobs.get(rowId)!, exclusion)
     this.hasFiledAll = jobs.count === 0
