@@ -98,6 +98,15 @@ describe('a user who may only add jobs to a queue', () => {
     expect([create(SHOP, 'shop/dead'), create(ADDER, 'adder/dead')]).toEqual(['shop/dead', 'shop/dead'])
   })
 
+  test("replaces the payload of its own job, and not that of another user's job with the name", () => {
+    const bench = queueBench()
+    const replaces = (by: number, number: number) => {
+      const answer = bench.answerTo(bench.sendAdd([{ number, group, topic, name: 'n', isReplacing: true }], by), by)
+      return answer?.type === PacketType.TRANSACTED ? Boolean(answer.knownJobs?.length) : textOf(answer)
+    }
+    expect([replaces(SHOP, 1), replaces(ADDER, 2), replaces(ADDER, 3)]).toEqual([false, false, true])
+  })
+
   test("replaces its own jobs, beside another user's job with the same id", () => {
     const bench = queueBench()
     const debounced = { group, topic, delay: 60_000, dedupeId: 'a', isReplacing: true }

@@ -23,6 +23,35 @@ function runAll(bench: QueueBench, connectionId = 1): number[] {
   return ran
 }
 
+/** Lets time pass, and commits everything but the last atomic unit. */
+function lag(bench: QueueBench, ms: number): void {
+  bench.nowMs += ms
+  bench.engine.handleTick(bench.nowMs)
+  bench.commit(bench.log.length - 1)
+  for (let turn = 0; turn < 5; turn++) {
+    bench.wake()
+    while (bench.reads.length > 0) bench.answerRead()
+  }
+}
+
+test.for([0, 100])('a job starts although a newer payload is always being stored; delay: %i', (delay) => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, messages: 1 }, QUEUE)
+  for (let number = 1; number < 30; number++) {
+    bench.sendAdd([newest(number, { delay })])
+    lag(bench, 20)
+  }
+  expect(bench.takeHanded(1)).toHaveLength(1)
+})
+
+test('a delayed job that was read ahead runs the new payload', () => {
+  const bench = new QueueBench()
+  bench.add(newest(1, { delay: 500 }))
+  bench.pass(490)
+  bench.add(newest(2))
+  expect(runAll(bench)).toEqual([2])
+})
+
 test('a waiting job gets the new payload and keeps its place, also after a crash', () => {
   const bench = new QueueBench()
   bench.add(newest(1), queueJob(2))
@@ -74,7 +103,10 @@ const NAMES = ['a', 'b']
 const steps = fc.array(
   fc.oneof(
     { weight: 5, arbitrary: fc.array(fc.constantFrom(...NAMES), { minLength: 1, maxLength: 3 }) },
-    { weight: 6, arbitrary: fc.constantFrom('commit', 'commit', 'pass', 'begin', 'done', 'done', 'retry', 'returned') },
+    {
+      weight: 6,
+      arbitrary: fc.constantFrom('commit', 'lag', 'lag', 'pass', 'begin', 'done', 'done', 'retry', 'returned'),
+    },
     { weight: 1, arbitrary: fc.constantFrom('crash', 'resend') },
   ),
   { minLength: 20, maxLength: 60 },
@@ -109,6 +141,7 @@ test.for(seedsOf(1, 4))(
           })
           send(sent.push(jobs) - 1)
         } else if (step === 'commit') bench.commitAll()
+        else if (step === 'lag') lag(bench, 130)
         else if (step === 'pass') bench.pass(300)
         else if (step === 'crash' || step === 'resend') {
           if (step === 'crash') {
