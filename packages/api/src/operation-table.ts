@@ -22,6 +22,7 @@ import * as topicExplanation from './operations/topic-explanation.js'
 import * as topics from './operations/topics.js'
 import * as troubles from './operations/troubles.js'
 import * as users from './operations/users.js'
+import * as workerSteps from './operations/worker-steps.js'
 import * as workers from './operations/workers.js'
 
 /** All admin operations by name. A file in `operations/` exports nothing but operations and types. */
@@ -36,6 +37,7 @@ export type Operations = typeof messages &
   typeof jobs &
   typeof jobOutput &
   typeof jobSteps &
+  typeof workerSteps &
   typeof jobWaits &
   typeof queues &
   typeof groups &
@@ -63,6 +65,7 @@ export const OPERATIONS: Operations = {
   ...jobs,
   ...jobOutput,
   ...jobSteps,
+  ...workerSteps,
   ...jobWaits,
   ...queues,
   ...groups,

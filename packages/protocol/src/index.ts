@@ -146,6 +146,7 @@ export {
 export { CANCEL_REASONS, jobErrorText } from './jobs/cancel-reasons.js'
 export { COPY_HEADERS } from './jobs/copy-headers.js'
 export { CHILD_FAILURE_RULES, type StoppingRule, stoppingRuleOf } from './jobs/flows.js'
+export { errorOfCall, failureOf, lostChild } from './jobs/job-failure.js'
 export { missingResultError, type PackedResult, packResult } from './jobs/job-result.js'
 export {
   hasJobDefaults,
@@ -193,6 +194,7 @@ export {
 } from './jobs/queue-words.js'
 export { stallBackoffMs } from './jobs/stall-backoff.js'
 export { stateNamed, stateWord } from './jobs/state-words.js'
+export { type NewWait, termsOfWaits } from './jobs/step-waits.js'
 export {
   checkStepName,
   decodeStep,
@@ -200,6 +202,7 @@ export {
   type FailedChild,
   JOB_STEP_RESULTS_BYTES_MAX,
   JOB_STEPS_MAX,
+  STEP_NAME_LENGTH_MAX,
   STEP_OVERHEAD_BYTES,
   type Step,
   stepsIn,

@@ -77,6 +77,8 @@ const WITHOUT_SCREEN: Readonly<Partial<Record<OperationName, string>>> = {
   settleMessages: OF_WORKERS,
   suspendJob: OF_WORKERS,
   writeJobOutput: OF_WORKERS,
+  resumeJobSteps: OF_WORKERS,
+  storeJobStep: OF_WORKERS,
 }
 
 test('every operation has either a screen or a reason why it has none', () => {

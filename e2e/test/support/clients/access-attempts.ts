@@ -103,6 +103,8 @@ function aimsAt({ offset, delayedOffset, heldId, receipt }: Targets): Record<Ope
     getJobChunks: { id: heldId },
     getJobSteps: { id: heldId },
     writeJobOutput: { id: heldId, receipt, sequence: 0, chunks: [1] },
+    resumeJobSteps: { id: heldId, receipt },
+    storeJobStep: { id: heldId, receipt, sequence: 1, name: 'a' },
     extendLeases: { receipts: [receipt] },
     suspendJob: { receipt, children: [{ ...queue, body: 'x' }] },
     settleMessages: { items: [{ receipt, outcome: 'done' }] },

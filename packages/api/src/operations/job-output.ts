@@ -24,7 +24,7 @@ export const writeJobOutput: Operation<NewChunks, { readonly sequence: number }>
   input: {
     id: required(jobId('The id of the job.')),
     receipt: required(text(RECEIPT_LENGTH_MAX, 'The receipt from `POST /v1/groups/take`.')),
-    sequence: required(wholeNumber(0, 2 ** 32, 'How many chunks were written with this receipt before.')),
+    sequence: required(wholeNumber(0, 2 ** 32, 'How many chunks and steps were written with this receipt before.')),
     chunks: required({
       schema: {
         type: 'array',

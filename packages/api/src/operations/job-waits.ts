@@ -4,6 +4,7 @@ import type { Operation } from '../operation.js'
 import { attemptCost } from '../parts/attempt-cost.js'
 import { CHOICE_FIELDS, type JobChoice, jobIds } from '../parts/job-choice.js'
 import { type CheckedChild, NEW_CHILDREN, type NewQueueJob } from '../parts/new-job.js'
+import { STEP_WAITS, type StepWait } from '../parts/step-waits.js'
 import { writtenOutput } from '../parts/written-output.js'
 import { literal, object, optional, string } from '../shape.js'
 import { runJob } from './queues.js'
@@ -13,6 +14,7 @@ interface NewSuspension<Child = Omit<NewQueueJob, 'followUpOf'>> {
   readonly receipt: string
   readonly after?: readonly string[] | undefined
   readonly children?: readonly Child[] | undefined
+  readonly steps?: readonly StepWait[] | undefined
   readonly duplicates?: readonly string[] | undefined
   readonly onChildFailure?: (typeof CHILD_FAILURE_RULES)[number] | undefined
   readonly checkpoint?: unknown
@@ -37,11 +39,15 @@ export const suspendJob: Operation<NewSuspension, Suspended, NewSuspension<Check
     receipt: required(text(RECEIPT_LENGTH_MAX, 'The receipt from `POST /v1/groups/take`.')),
     after: jobIds(
       JOB_AFTER_MAX,
-      'The ids of the jobs that must finish first. They replace its earlier children. Give this, `children` or both.',
+      'The ids of the jobs that must finish first. They replace its earlier children. Give this, `children` or both; or else `steps`.',
     ),
     children: NEW_CHILDREN,
+    steps: STEP_WAITS,
     duplicates: jobIds(JOB_AFTER_MAX, "The ids in `after` to spare when this job's flow is cancelled or removed."),
-    onChildFailure: oneOf(CHILD_FAILURE_RULES, 'As in `POST /v1/jobs`.', 'fail'),
+    onChildFailure: oneOf(
+      CHILD_FAILURE_RULES,
+      'As in `POST /v1/jobs`. The default is `fail`, and with `steps` it is `run`.',
+    ),
     checkpoint: anyValue(`Any JSON value of up to ${JOB_CHECKPOINT_BYTES_MAX} bytes, which the next run gets.`),
     sequence: writtenOutput,
     cost: attemptCost,

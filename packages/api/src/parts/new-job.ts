@@ -216,3 +216,14 @@ export const NEW_CHILDREN: Field<readonly CheckedChild[]> = newJobs<CheckedChild
   ' that are enqueued in the same step, and follow `after` as children',
   'for more, let each child split its own part',
 )
+
+/** A child of a call. */
+export type CalledChild = CheckedChild & WithQueueSettings & { readonly id?: string | undefined }
+
+/** The fields of {@link CalledChild}. */
+export const CALLED_FIELDS: Fields<CalledChild> = {
+  queue: required(queueName('The queue, created if needed.')),
+  ...CHILD_FIELDS,
+  settings: QUEUE_SETTINGS,
+  id: jobId('A random id that the worker has chosen, so that `notify` can name this job.'),
+}

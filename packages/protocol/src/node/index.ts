@@ -40,6 +40,7 @@ export {
   setTimeout,
   sleep,
 } from './real-timers.js'
+export { type StepStore, StoredSteps } from './stored-steps.js'
 export { systemRandom } from './system-random.js'
 export { certificateComplaint } from './tls/certificate-complaint.js'
 export { TlsAgent } from './tls/tls-agent.js'

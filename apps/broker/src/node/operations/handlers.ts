@@ -22,6 +22,7 @@ import { jobHandlers } from './jobs/job-handlers.js'
 import { outputHandlers } from './jobs/output-handlers.js'
 import { queueHandlers } from './jobs/queue-handlers.js'
 import { stepHandlers } from './jobs/step-handlers.js'
+import { workerStepHandlers } from './jobs/worker-step-handlers.js'
 import { delayedHandlers } from './messages/delayed-handlers.js'
 import { messageHistory } from './messages/message-history.js'
 import { messagePage } from './messages/message-page.js'
@@ -90,6 +91,7 @@ export function adminHandlers({
     ...jobHandlers(broker),
     ...outputHandlers(broker),
     ...stepHandlers(broker),
+    ...workerStepHandlers(broker, messageBytesMax),
     ...queueHandlers(broker, history?.groups),
     ...tenantHandlers(broker),
     ...groupHandlers(broker, history?.groups),

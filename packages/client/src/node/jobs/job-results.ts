@@ -1,8 +1,7 @@
 import {
-  type FailedChild,
+  failureOf,
   GomqError,
   JOB_PROGRESS_BYTES_MAX,
-  jobErrorText,
   type ListedJob,
   missingResultError,
   type PackedResult,
@@ -74,17 +73,6 @@ export function resultOf({ id, state, result, error, code }: ListedJob, group: s
   const missing = missingResultError({ id, state, code, error })
   if (missing !== undefined) throw missing
   return unpacked(result)
-}
-
-/** The error for whatever waits for a job that is dead or cancelled. */
-export function failureOf({ id, state, error, code }: Omit<FailedChild, 'group'>, group: string): GomqError {
-  if (state === 'cancelled')
-    return new GomqError(
-      'JOB_CANCELLED',
-      `job ${id} was cancelled${error === null ? '' : `: ${jobErrorText({ group, state, error })}`}`,
-    )
-  const cause = Object.assign(new Error(error ?? 'the handler gave no reason'), code === null ? {} : { code })
-  return new GomqError('JOB_DEAD', `job ${id} has failed for good: ${cause.message}`, { cause })
 }
 
 /**

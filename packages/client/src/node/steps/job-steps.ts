@@ -2,8 +2,10 @@ import { performance } from 'node:perf_hooks'
 import {
   checkStepName,
   encodeStep,
+  errorOfCall,
   GomqError,
   JOB_STEPS_MAX,
+  lostChild,
   type PackedResult,
   packResult,
   type Step,
@@ -11,13 +13,14 @@ import {
   tooManySteps,
   withinStepBytes,
 } from '@gomq/protocol'
-import { setImmediate } from '@gomq/protocol/node'
+import { type StepStore, StoredSteps, setImmediate } from '@gomq/protocol/node'
 import { isPermanent, markRefused, type RefusableSaves } from '../groups/refused-saves.js'
 import { refuse } from '../options/option-rules.js'
 import type { Duration, Time } from '../options/temporal.js'
 import { causesOf } from '../thrown-value.js'
 import { StepPromise } from './step-promise.js'
 import { inStepSpan } from './step-span.js'
+import { valueOfStep } from './step-value.js'
 import {
   type CalledJob,
   type CallOptions,
@@ -29,7 +32,6 @@ import {
   suspensionToFail,
   type WaitOptions,
 } from './step-waits.js'
-import { errorOfCall, type StepStore, StoredSteps, valueOfStep } from './stored-steps.js'
 
 /** What the steps of a run need from its attempt. */
 export interface StepsPort extends StepStore, RefusableSaves {
@@ -258,11 +260,4 @@ export class JobSteps {
 
 function endOfTick(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
-}
-
-function lostChild(name: string): GomqError {
-  return new GomqError(
-    'NO_SUCH_JOB',
-    `the job has lost a child of its call ${shown(name)}: that was erased or removed, job.suspend has replaced it, or your user may not read its queue; to call it again, retry the job from this step`,
-  )
 }

@@ -1,4 +1,4 @@
-import { DELAY_MS_MAX, delayFrom, type Step, type SuspensionTerms } from '@gomq/protocol'
+import { DELAY_MS_MAX, delayFrom, type NewWait, type Step, type SuspensionTerms, termsOfWaits } from '@gomq/protocol'
 import { newJobId } from '../jobs/job-ids.js'
 import { childrenIn } from '../jobs/job-options.js'
 import { checkChildren, type SuspendOptions } from '../jobs/suspend-options.js'
@@ -23,13 +23,7 @@ export interface CallOptions extends WaitOptions {
 }
 
 /** A call or a sleep that is not stored yet. */
-export interface StepWait extends WaitOptions {
-  readonly name: string
-  /** A job that exists is its id. */
-  readonly children: readonly (PreparedJob | string)[]
-  readonly notice?: PreparedJob | undefined
-  readonly delay: number | null
-}
+export type StepWait = NewWait<PreparedJob> & WaitOptions
 
 /** A suspension, with the jobs that it adds behind those of its `after`. */
 export type StepSuspension = readonly [terms: SuspensionTerms, added: readonly PreparedJob[]]
@@ -74,15 +68,7 @@ export function sleepOf(name: string, time: Duration | Time, options: WaitOption
 
 /** The suspension for the calls and sleeps of one tick. The job runs again even if a child fails. */
 export function suspensionFor(waits: readonly StepWait[]): StepSuspension {
-  const all = waits.flatMap(({ children }) => children)
-  const after = all.filter((child) => typeof child === 'string')
-  const added = [...all.filter((child) => typeof child === 'object'), ...waits.flatMap(({ notice }) => notice ?? [])]
-  let [nextKnown, nextAdded] = [0, after.length]
-  const steps = waits.map(({ name, children, delay }) => ({
-    name,
-    children: children.map((child) => (typeof child === 'string' ? nextKnown++ : nextAdded++)),
-    delay,
-  }))
+  const { after, steps, added } = termsOfWaits(waits)
   const stated = waits.flatMap(({ exclusive }) => exclusive ?? [])
   const exclusive = stated.length === 0 ? undefined : stated.includes(true)
   return [{ after, borrowed: [], onChildFailure: null, checkpoint: null, exclusive, steps }, added]

@@ -45,13 +45,14 @@ export function withSteps<Wait extends JobWait>(
   wait: Wait,
 ): Wait {
   if (!terms.steps) return wait
-  const kept = new Set(keptChildrenOf(context, rowId, terms))
-  const keptBorrowed = context.jobs.get(rowId)!.wait?.borrowed?.filter((child) => kept.has(child)) ?? []
+  const after = new Set([...keptChildrenOf(context, rowId, terms), ...wait.after])
+  // A call that has failed names its children again, and a duplicate among them still belongs to another flow.
+  const keptBorrowed = context.jobs.get(rowId)!.wait?.borrowed?.filter((child) => after.has(child)) ?? []
   const borrowed = [...new Set([...keptBorrowed, ...(wait.borrowed ?? [])])]
   const ends = terms.steps.map(({ delay }) => (delay === null ? 0 : endOfDelay(delay, context.delivery.nowMs)))
   return {
     ...wait,
-    after: [...new Set([...kept, ...wait.after])],
+    after: [...after],
     borrowed: borrowed.length > 0 ? borrowed : undefined,
     dueMs: Math.ceil(Math.max(0, ...ends)),
   }

@@ -1,6 +1,5 @@
 import {
   errorPacketOf,
-  FEATURE_LEVEL_STEPS,
   GomqError,
   JOB_PROGRESS_BYTES_MAX,
   JOB_STATES,
@@ -19,7 +18,6 @@ import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { Connection } from '../../connections/connection.js'
 import { runFenced } from '../../connections/fenced-request.js'
 import type { EngineContext } from '../../context/engine-context.js'
-import { allowsFeatureLevel } from '../../context/feature-gate.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { READ_BYTES_MAX } from '../../limits.js'
 import { isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
@@ -29,7 +27,6 @@ import type { JobCancelling } from '../job-cancelling.js'
 import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import type { OpenReads } from '../output/open-reads.js'
 import type { OutputReads } from '../output/output-reads.js'
-import { needLevelOfSteps } from '../output/step-limits.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { JobEffect } from './job-effect.js'
 import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
@@ -91,8 +88,7 @@ export class JobRequests {
         else send(connection.id, 'chunks' in found ? answerOf([], found) : answerOf([found]))
       })
     else if (action === 'steps') {
-      // A worker reads first, so it learns before it runs a step that the result could not be stored.
-      if (!allowsFeatureLevel(this.#context, FEATURE_LEVEL_STEPS)) needLevelOfSteps(this.#context)
+      this.#parts.outputReads.checkLevelOfSteps()
       this.#parts.outputReads.readSteps(principal, packet, (page) =>
         send(connection.id, page instanceof GomqError ? answerOf(page) : answerOf([], page)),
       )

@@ -1,5 +1,6 @@
 import {
   countedBytesOf,
+  FEATURE_LEVEL_STEPS,
   GomqError,
   type JobreqPacket,
   type ListedJob,
@@ -10,11 +11,13 @@ import {
 import { checkSeesJob, refusalToSeeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../context/engine-context.js'
+import { allowsFeatureLevel } from '../../context/feature-gate.js'
 import { OUTPUT_PAGE_BYTES, READ_BYTES_MAX } from '../../limits.js'
 import { findJob, type JobAddress } from '../operating/job-address.js'
 import { noLongerKept, orFail } from '../operating/job-refusals.js'
 import type { JobWaiter, JobWaiters } from '../operating/job-waiters.js'
 import { decodedAt, type RecordReads } from '../operating/record-reads.js'
+import { needLevelOfSteps } from './step-limits.js'
 
 /** Asks for the output behind the cursor `seen`. */
 type OutputRequest = JobAddress & Pick<JobreqPacket, 'seen' | 'waitMs'>
@@ -103,6 +106,14 @@ export class OutputReads {
       state.jobs.outputs.after(job.rowId, offsetOfCursor(request.seen), OUTPUT_CHUNKS_MAX, READ_BYTES_MAX, true),
       then,
     )
+  }
+
+  /**
+   * Called before a worker reads its steps. So it learns before it runs a step that the result could not be stored.
+   * @throws GomqError UNSUPPORTED_FEATURE
+   */
+  checkLevelOfSteps(): void {
+    if (!allowsFeatureLevel(this.#context, FEATURE_LEVEL_STEPS)) needLevelOfSteps(this.#context)
   }
 
   /** Ends an open request without an answer, unless its page is being read. */

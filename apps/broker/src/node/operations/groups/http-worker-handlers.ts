@@ -1,12 +1,11 @@
 import { hash } from 'node:crypto'
-import { type InvalidItem, mapJobs, type ReceiptAnswers, refuse, type SettleItem, type TakenItem } from '@gomq/api'
+import { type InvalidItem, type ReceiptAnswers, refuse, type SettleItem, type TakenItem } from '@gomq/api'
 import type { Commands } from '@gomq/engine'
 import { checkWorksIn, type ReceiptErrors, type Settlement, type Taken } from '@gomq/engine'
 import {
   DeliveredRecords,
   GomqError,
   isOfQueue,
-  JOB_AFTER_MAX,
   JOB_HEADER,
   JOB_PROGRESS_BYTES_MAX,
   jobTraitsOf,
@@ -14,7 +13,6 @@ import {
   packValue,
   processName,
   queueTopics,
-  stoppingRuleOf,
   TAKE_BYTES_MAX,
   tenantOf,
 } from '@gomq/protocol'
@@ -25,7 +23,7 @@ import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
 import { groupNamedBy } from '../jobs/job-address.js'
 import { checkpointJson } from '../jobs/job-json.js'
-import { batchesOf, checkJob } from '../jobs/new-job.js'
+import { waitOf } from '../jobs/suspension-request.js'
 import { messageJson } from '../messages/message-json.js'
 import { storedRecords } from '../messages/stored-records.js'
 
@@ -103,23 +101,10 @@ export function httpWorkerHandlers(
       const warning = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields`
       return progress === bytes ? answers : { ...answers, warning }
     },
-    suspendJob: async (
-      { receipt, after: known, children, duplicates, onChildFailure, checkpoint, sequence, exclusive, cost },
-      caller,
-    ) => {
-      if ((known ?? children) === undefined) refuse('the field after is missing; send after, children or both')
-      const childOf = (job: NonNullable<typeof children>[number]) =>
-        checkJob(broker, messageBytesMax, groupNamedBy(job), job, caller)
-      const added = batchesOf(broker, messageBytesMax, mapJobs(children ?? [], childOf, 'children'), caller)
-      const after = [...(known ?? []), ...added.flatMap(({ jobs }) => jobs.ids)]
-      if (after.length > JOB_AFTER_MAX)
-        refuse(`after and children have more than ${JOB_AFTER_MAX} jobs; use two levels`)
-      const spared = new Set(duplicates)
+    suspendJob: async (input, caller) => {
+      const { receipt, checkpoint, sequence, exclusive, cost } = input
       const terms = {
-        added,
-        after,
-        borrowed: after.flatMap((id, i) => (spared.has(id) ? i : [])),
-        onChildFailure: stoppingRuleOf(onChildFailure),
+        ...waitOf(broker, messageBytesMax, input, caller),
         checkpoint: checkpoint === undefined ? null : packValue(checkpoint, { name: 'checkpoint' }),
         written: sequence,
         exclusive,
@@ -129,7 +114,7 @@ export function httpWorkerHandlers(
       await commandAnswer<undefined>(broker, ({ taking }, nowMs, then) =>
         taking.suspend({ ...workerOf(caller), warn: (text) => (warning = text) }, receipt, terms, nowMs, then),
       )
-      for (const { batch } of added) broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
+      for (const { batch } of terms.added) broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
       return { isChanged: true, ...(warning !== undefined && { warning }) }
     },
 

@@ -105,7 +105,8 @@ function checkHasResult(job: ListedJob): void {
   throw missing.code === 'MESSAGE_TOO_LARGE' ? missing : new GomqError('INVALID_ARGUMENT', missing.message)
 }
 
-function ask(
+/** Asks the engine about one job. */
+export function ask(
   broker: Broker,
   requester: Requester,
   choice: JobChoice,

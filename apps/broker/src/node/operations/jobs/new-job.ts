@@ -59,6 +59,7 @@ const SHARED_OPTIONS: readonly ((job: CheckedJob) => unknown)[] = [
   ({ terms }) => terms.isUniqueWhileWaiting,
   ({ terms }) => terms.isReplacing,
   ({ followUpOf }) => followUpOf,
+  settingsKeyOf,
 ]
 
 /** Checks a job, and gives it its id. */
@@ -66,7 +67,7 @@ export function checkJob(
   broker: Broker,
   messageBytesMax: number,
   group: string,
-  fields: CheckedInputOf<'addJob'>,
+  fields: CheckedInputOf<'addJob'> & { readonly id?: string | undefined },
   { requester, traced }: Caller,
 ): CheckedJob {
   const topic = topicFor(group, fields.topic, fields)
@@ -78,7 +79,7 @@ export function checkJob(
   const [named, duplicates] = [new Set(after), new Set(fields.duplicates)]
   for (const id of duplicates) if (!named.has(id)) refuse(`the duplicate ${id} is not a child; name it in after too`)
   if (uniqueWhile !== undefined && unique === undefined) refuse('uniqueWhile needs a name in unique')
-  const id = randomBytes(12).toString('hex')
+  const id = fields.id ?? randomBytes(12).toString('hex')
   const headers = { ...fields.headers, [JOB_HEADER]: id }
   if (Object.keys(headers).length > RECORD_HEADERS_MAX)
     refuse(`a job has at most ${RECORD_HEADERS_MAX - 1} headers, because its id is one more`)
@@ -109,7 +110,7 @@ export function batchesOf(
   checked: readonly CheckedJob[],
   { requester }: Caller,
 ): NewJobs[] {
-  return runsOf(checked, Math.min(SHARED_BYTES_MAX, messageBytesMax)).map((run, i) => {
+  return runsOf(checked, Math.min(SHARED_BYTES_MAX, messageBytesMax)).map((run, i, runs) => {
     const { publish, terms, followUpOf } = run[0]!
     const messages = run.map((job) => job.publish.messages[0]!)
     const batchWith = (topic: string) => {
@@ -122,11 +123,11 @@ export function batchesOf(
     const promoted = (above: number) => batchWith(mayPass ? promotedTopicOf(topic, above) : topic)
     const ids = dedupe === undefined ? null : { ...dedupe, ids: [dedupe.dedupeId], callId: randomInt(1, 2 ** 48) }
     const names = run.some(({ name }) => name !== null) ? run.map(({ name }) => name) : null
+    const repeatsSettings = i > 0 && settingsKeyOf(runs[i - 1]![0]!) === settingsKeyOf(run[0]!)
     return {
       batch: batchWith(topic),
       ids,
-      // A request has one set of settings, which its later batches need not repeat.
-      jobs: { ...terms, ids: run.map(({ id }) => id), names, settings: i === 0 ? terms.settings : undefined },
+      jobs: { ...terms, ids: run.map(({ id }) => id), names, settings: repeatsSettings ? undefined : terms.settings },
       followUpOf,
       promoted,
     }
@@ -147,6 +148,10 @@ function runsOf(jobs: readonly CheckedJob[], bytesMax: number): CheckedJob[][] {
     }
   }
   return runs
+}
+
+function settingsKeyOf({ terms: { group, settings } }: CheckedJob): string | undefined {
+  return settings ? JSON.stringify([group, settings]) : undefined
 }
 
 function canShareBatch(a: CheckedJob, b: CheckedJob): boolean {

@@ -9,11 +9,18 @@ import { addressOf } from './job-address.js'
 /** The operations on the named steps of jobs. The engine checks who may read them. */
 export function stepHandlers(broker: Broker): Pick<Handlers, 'getJobSteps'> {
   return {
-    getJobSteps: async (choice, caller) => ({ steps: (await readSteps(broker, choice, caller)).map(stepJson) }),
+    getJobSteps: async (choice, caller) => ({
+      steps: [...stepsIn(await readSteps(broker, choice, caller)).values()].map(stepJson),
+    }),
   }
 }
 
-async function readSteps(broker: Broker, choice: Parameters<typeof addressOf>[0], caller: Caller): Promise<Step[]> {
+/** The records of all steps of a job. */
+export async function readSteps(
+  broker: Broker,
+  choice: Parameters<typeof addressOf>[0],
+  caller: Caller,
+): Promise<Uint8Array[]> {
   let records: Uint8Array[] = []
   for (let seen: string | null = null; ;) {
     const page: OutputPage = await broker.whileServing(
@@ -22,7 +29,7 @@ async function readSteps(broker: Broker, choice: Parameters<typeof addressOf>[0]
       ),
     )
     if (page.isReset) records = []
-    if (page.chunks.length === 0) return [...stepsIn(records).values()]
+    if (page.chunks.length === 0) return records
     caller.hold(page.chunks.reduce((bytes, chunk) => bytes + chunk.byteLength, 0))
     records.push(...page.chunks)
     seen = `${page.offsets.at(-1)}`

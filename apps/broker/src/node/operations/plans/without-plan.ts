@@ -33,4 +33,6 @@ export const WITHOUT_PLAN: Readonly<Partial<Record<OperationName, string>>> = {
   settleMessages: OF_WORKER,
   suspendJob: OF_WORKER,
   writeJobOutput: OF_WORKER,
+  resumeJobSteps: OF_WORKER,
+  storeJobStep: OF_WORKER,
 }

@@ -152,6 +152,12 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
       outcomes: [JOB, JOB, JOB],
       allowed: JOB,
     },
+    resumeJobSteps: { input: { ...byId(99), receipt: 'a' }, outcomes: [JOB, JOB, JOB], allowed: JOB },
+    storeJobStep: {
+      input: { ...byId(99), receipt: 'a', sequence: 0, name: 'a' },
+      outcomes: [JOB, JOB, JOB],
+      allowed: JOB,
+    },
     cancelJob: unknownJob(ofJob, 'cancel'),
     retryJob: unknownJob(ofQueue, 'retry'),
     runJob: unknownJob(ofQueue, 'runNow'),

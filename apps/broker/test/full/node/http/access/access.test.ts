@@ -54,6 +54,9 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /v1/jobs/chunks': { query: '?group=other&name=n', before: jobAdded },
   'GET /v1/jobs/output': { query: '?group=other&name=n', before: jobAdded },
   'POST /v1/jobs/output': { body: { id: 'f'.repeat(24), receipt: 'a', sequence: 0, chunks: [1] } },
+  'GET /v1/jobs/steps': { query: '?group=other&name=n', before: jobAdded },
+  'POST /v1/jobs/steps': { body: { id: 'f'.repeat(24), receipt: 'a', sequence: 0, name: 'a' } },
+  'POST /v1/jobs/steps/resume': { body: { id: 'f'.repeat(24), receipt: 'a' } },
   'DELETE /v1/jobs': { query: '?group=other&name=n', before: jobAdded },
   'GET /v1/jobs/counts': { query: '?queue=q' },
   'GET /v1/jobs/list': { query: '?queue=q' },
@@ -156,12 +159,12 @@ const OF_ANOTHER =
   /^(DELETE \/v1\/(clients|sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens)|(\w+ \/v1\/jobs.*))$/
 /** A group, and a job that is asked for by its name, look missing to users who may not see their topics. */
 const HIDDEN =
-  /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|chunks|complete|output|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
+  /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|chunks|complete|output|steps|steps\/resume|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
 /** These check the right for each item, and answer for each; see `http-worker-handlers.test.ts`. */
 const BY_ITEM = /^POST \/v1\/groups\/(extend|settle)$/
 /** Only a valid receipt names the queue whose right it needs; see `queue-handlers.test.ts`. */
 const BY_RECEIPT = 'POST /v1/jobs/suspend'
-const NOTHING_THERE = /^(DELETE \/v1\/(clients|sessions|subscriptions)|POST \/v1\/jobs\/output)$/
+const NOTHING_THERE = /^(DELETE \/v1\/(clients|sessions|subscriptions)|POST \/v1\/jobs\/(output|steps|steps\/resume))$/
 
 const ALL = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
 

@@ -1,15 +1,6 @@
-import {
-  type ErrorCode,
-  encodeStep,
-  type FailedChild,
-  GomqError,
-  type ListedJob,
-  type PackedResult,
-  type Step,
-  shown,
-  stepsIn,
-} from '@gomq/protocol'
-import { failureOf, unpacked } from '../jobs/job-results.js'
+import type { PackedResult } from '../jobs/job-result.js'
+import { encodeStep, type FailedChild, type Step, stepsIn } from '../jobs/steps.js'
+import type { ListedJob } from '../packets/job.js'
 
 /** Where a run finds the steps of its job, and stores further ones. */
 export interface StepStore {
@@ -60,30 +51,6 @@ export class StoredSteps {
     if (found.length < children.length) return undefined
     return found.map(({ result, code, error }) => ({ value: result, code, error }))
   }
-}
-
-/**
- * What a handler gets for a stored result. For one that could not be stored, that is an object which throws when it is
- * used, because most such results are never read.
- * @param onUsed  gets the error before it is thrown
- */
-export function valueOfStep(name: string, result: PackedResult, onUsed: (error: GomqError) => void): unknown {
-  if (result.code === null) return unpacked(result.value)
-  const message = `the step ${shown(name)} is done, but has no result: ${result.error}`
-  const refuse = () => {
-    const error = new GomqError(result.code as ErrorCode, message, { retriable: false })
-    onUsed(error)
-    throw error
-  }
-  // A promise asks for `then` before it resolves. `console.log` shows the target.
-  const get = (_: object, key: PropertyKey) => (key === 'then' ? undefined : refuse())
-  return new Proxy({ message }, { get, set: refuse, has: refuse, ownKeys: refuse, getPrototypeOf: refuse })
-}
-
-/** What a failed call throws. */
-export function errorOfCall(name: string, child: FailedChild): GomqError {
-  const { code, message, cause } = failureOf(child, child.group)
-  return new GomqError(code, `the call ${shown(name)} has failed: ${message}`, cause === undefined ? {} : { cause })
 }
 
 async function childrenIn(store: StepStore): Promise<Map<string, ListedJob>> {
