@@ -263,3 +263,14 @@ test('a call waits for a job that exists, beside new ones, and refuses the promi
   expect(await job.result()).toEqual([2, 'uploaded', 4])
   await expect((await parents.add('adds', { maxAttempts: 1 })).result()).rejects.toThrow('queue.prepare')
 })
+
+test('a duplicate that a call waits for is not cancelled with the flow', async () => {
+  const { mq, parents } = await flowWorld()
+  const uploads = mq.queue('uploads')
+  const earlier = await uploads.add(1, { unique: 'u' })
+  parents.work(async (job) => job.call('upload', await uploads.add(2, { unique: 'u' })))
+  const job = await parents.add(1)
+  await reaches(job, { state: 'blocked' })
+  await job.cancel({ children: true })
+  expect(await earlier.status()).toMatchObject({ state: 'queued' })
+})

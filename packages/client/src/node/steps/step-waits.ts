@@ -23,7 +23,10 @@ export interface CallOptions extends WaitOptions {
 }
 
 /** A call or a sleep that is not stored yet. */
-export type StepWait = NewWait<PreparedJob> & WaitOptions
+export interface StepWait extends NewWait<PreparedJob>, WaitOptions {
+  /** The ids of the children that `add` has answered with `isDuplicate`. They belong to other flows. */
+  readonly duplicates?: readonly string[]
+}
 
 /** A suspension, with the jobs that it adds behind those of its `after`. */
 export type StepSuspension = readonly [terms: SuspensionTerms, added: readonly PreparedJob[]]
@@ -32,7 +35,8 @@ export type StepSuspension = readonly [terms: SuspensionTerms, added: readonly P
 export async function callOf(name: string, given: CalledJob | CalledJob[], options: CallOptions): Promise<StepWait> {
   const { notify, exclusive } = checkNames('call', options, ['exclusive', 'notify'])
   const children = await Promise.all([given].flat().map(childOf))
-  const wait = { name, children, exclusive: exclusiveIn(exclusive), delay: null }
+  const duplicates = [given].flat().flatMap((job) => (Object(job).isDuplicate ? Object(job).id : []))
+  const wait = { name, children, duplicates, exclusive: exclusiveIn(exclusive), delay: null }
   if (notify == null) return wait
   const [child] = children
   if (typeof notify !== 'function') refuse('notify', notify, 'a function that returns a job, as queue.prepare does')
@@ -71,7 +75,9 @@ export function suspensionFor(waits: readonly StepWait[]): StepSuspension {
   const { after, steps, added } = termsOfWaits(waits)
   const stated = waits.flatMap(({ exclusive }) => exclusive ?? [])
   const exclusive = stated.length === 0 ? undefined : stated.includes(true)
-  return [{ after, borrowed: [], onChildFailure: null, checkpoint: null, exclusive, steps }, added]
+  const duplicates = new Set(waits.flatMap((wait) => wait.duplicates ?? []))
+  const borrowed = after.flatMap((id, i) => (duplicates.has(id) ? i : []))
+  return [{ after, borrowed, onChildFailure: null, checkpoint: null, exclusive, steps }, added]
 }
 
 /**
