@@ -45,7 +45,7 @@ def checked_snapshot(value: object, hint: object, what: str, advice: str) -> Any
     return plain
 
 
-def result_snapshot(result: object, hint: object) -> Any:
+def result_snapshot(result: object, hint: object, advice: str = _RESULT_ADVICE) -> Any:
     """Like `checked_snapshot`, for the result of a task, whose readers may lack the annotation.
 
     A result that does not fit the annotation reaches a parent as JSON, so it must be plain. The unset fields of a model
@@ -56,7 +56,7 @@ def result_snapshot(result: object, hint: object) -> Any:
     with contextlib.suppress(Exception):
         arriving = previewed(plain, hint, what)
     try:
-        _check_equal(result, arriving, what, _RESULT_ADVICE)
+        _check_equal(result, arriving, what, advice)
     except InvalidValueError:
         if (sparse := _sparse_snapshot(result, plain, hint, what)) is _ABSENT:
             raise

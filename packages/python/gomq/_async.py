@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 
 from ._client import Client, Queue, connect
 from ._filter import JobFilter, filter_fields
-from ._handle import JobHandle, JobStatus, OutputItem, Result_co, Wait, deadline_in
+from ._handle import JobHandle, JobStatus, OutputItem, Wait, deadline_in
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes, new_schedule
+from ._results import Result_co
 from ._schedules import Schedule
 from ._tenants import Tenant, TenantChange
 
@@ -185,6 +186,9 @@ class AsyncJobHandle(Generic[Result_co]):
         """See `JobHandle.complete`."""
         copy = self._job._snapshot(result)
         await _call(self._job, lambda: self._job._complete(copy))
+
+    def _typed(self, result: object) -> Result_co:
+        return self._job._typed(result)
 
     async def _finish_in_test(self) -> None:
         if stand_in := self._job._transport.stand_in():

@@ -14,6 +14,7 @@ from typing import Any, Protocol
 from ._errors import GomqError, InvalidValueError, JobStopped, NoRoomError
 from ._messages import (
     Answer,
+    BeginStep,
     Begun,
     Charge,
     Chunk,
@@ -26,10 +27,12 @@ from ._messages import (
     Refusal,
     Report,
     Request,
+    ResumeSteps,
     SaveCheckpoint,
     Signalled,
     Start,
     Stop,
+    StoreStep,
     Suspend,
     ToChild,
 )
@@ -45,6 +48,7 @@ _GATHER_SECONDS = 0.05
 _WRITE_CHUNKS_MAX = 1000
 _WRITE_BYTES_MAX = 64 * 1024
 _LOG_LINES_MAX = 200
+_ERROR_LENGTH_MAX = 500
 _LOSSES = ('MESSAGE_REASSIGNED', 'JOB_CANCELLED')
 _RUNS_ONCE = 'the worker has closed, and the job runs once'
 
@@ -98,7 +102,7 @@ class Attempt:
         self._checkpoint: bytes | None = None
 
         self._changed = threading.Condition()
-        self._steps: deque[bytes | Callable[[], None]] = deque()
+        self._outbox: deque[bytes | Callable[[], None]] = deque()
         self._call_count = 0
         self._progress: bytes | None = None
         self._cost = 0.0
@@ -108,7 +112,7 @@ class Attempt:
 
         self._decision: Outcome | None = None
         self._stop_reason: str | None = None
-        self._sequence = 0
+        self._sequence = self._result_bytes = 0
         self._write_error: GomqError | None = None
         self._is_suspending = self.is_suspended = self._is_reported = False
 
@@ -250,7 +254,7 @@ class Attempt:
                         self._overrule(outcome)
                     self.decide(outcome)
                 case Chunk(chunk):
-                    self._steps.append(chunk)
+                    self._outbox.append(chunk)
                     self._wake()
                 case Line(line):
                     self._lines.append(line)
@@ -294,6 +298,12 @@ class Attempt:
             case ReadChildren(index):
                 query = {'id': self.id, 'from': index, 'partial': 'true', 'exactIntegers': 'true'}
                 return self._request('GET', 'jobs/children', query)
+            case ResumeSteps():
+                return self._request_steps('jobs/steps/resume', {})
+            case BeginStep():
+                self._begin_step()
+            case StoreStep():
+                return self._store_step(request)
         return None
 
     def _flush(self) -> None:
@@ -304,7 +314,7 @@ class Attempt:
         self._flush()
         body = request_body({'id': self.id, **self._holder()}, checkpoint=checkpoint)
         # Without a key, a request that a frozen broker passes on later could replace a newer checkpoint.
-        self._request('PUT', 'jobs/update', body, lambda error: error.code == 'DISK_FULL', is_change=True)
+        self._request('PUT', 'jobs/update', body, _is_disk_full, is_change=True)
         self._checkpoint = checkpoint
         if self._is_closing() and not self.runs_once:
             reason = 'the worker is closing; another worker goes on from the checkpoint'
@@ -312,11 +322,42 @@ class Attempt:
         if self._stop_reason is not None:
             raise JobStopped(self._stop_reason)
 
-    def _suspend(self, terms: Suspend) -> None:
+    def _begin_step(self) -> None:
+        if self._is_closing() and not self.runs_once and not self.is_decided:
+            # Without `stop`, which would cut short the steps that still run.
+            self.decide(HANDED_OVER)
+            raise JobStopped('the worker is closing; another worker goes on from this step')
+        self._check_undecided()
+
+    def _store_step(self, step: StoreStep) -> Any:
+        self._flush()
+        fields = {'sequence': self._sequence, 'resultBytes': self._result_bytes}
+        own = {**fields, 'name': step.name, 'durationMs': step.duration_ms}
+        if isinstance(result := step.result, bytes):
+            try:
+                return self._request_steps('jobs/steps', own, result)
+            except InvalidValueError as error:
+                # The request is too large or too deep for the broker to read. The step counts all the same.
+                result = error
+        return self._request_steps(
+            'jobs/steps', {**own, 'resultError': result.message[:_ERROR_LENGTH_MAX], 'code': result.code}
+        )
+
+    def _request_steps(self, path: str, fields: Mapping[str, object], result: bytes | None = None) -> Any:
+        body = request_body({'id': self.id, 'receipt': self.receipt, **fields}, result=result)
+        answer = self._request('POST', path, body, _is_disk_full)
+        self._sequence, self._result_bytes = answer.get('sequence', self._sequence), answer['resultBytes']
+        return answer
+
+    def _check_undecided(self) -> None:
         self._flush()
         if self.is_decided:
             raise JobStopped(self._stop_reason or 'the attempt has an outcome already')
-        body = request_body({**self._holder(), **terms.fields}, children=terms.children, checkpoint=terms.checkpoint)
+
+    def _suspend(self, terms: Suspend) -> None:
+        self._check_undecided()
+        fields = {**self._holder(), **terms.fields}
+        body = request_body(fields, children=terms.children, checkpoint=terms.checkpoint, steps=terms.steps)
         self._is_suspending = True
         try:
             answer = self._request('POST', 'jobs/suspend', body)
@@ -330,7 +371,7 @@ class Attempt:
 
     def _add_call(self, call: Callable[[], None]) -> None:
         with self._changed:
-            self._steps.append(call)
+            self._outbox.append(call)
             self._call_count += 1
             self._wake()
 
@@ -350,12 +391,12 @@ class Attempt:
     def _send_all(self) -> None:
         while not self._is_reported:
             with self._changed:
-                self._changed.wait_for(lambda: self._steps or self._progress or self._lines or self._is_cost_new)
+                self._changed.wait_for(lambda: self._outbox or self._progress or self._lines or self._is_cost_new)
                 cost = self._take_cost()
                 progress, lines, chunks = self._progress, list(self._lines), self._take_chunks()
                 self._progress = None
                 self._lines.clear()
-                call = self._steps.popleft() if self._steps and callable(self._steps[0]) else None
+                call = self._outbox.popleft() if self._outbox and callable(self._outbox[0]) else None
                 self._call_count -= call is not None
             if chunks:
                 self._write(chunks)
@@ -377,12 +418,12 @@ class Attempt:
     def _take_chunks(self) -> list[bytes]:
         chunks: list[bytes] = []
         size = 0
-        while self._steps and isinstance(chunk := self._steps[0], bytes) and len(chunks) < _WRITE_CHUNKS_MAX:
+        while self._outbox and isinstance(chunk := self._outbox[0], bytes) and len(chunks) < _WRITE_CHUNKS_MAX:
             size += len(chunk)
             if chunks and size > _WRITE_BYTES_MAX:
                 break
             chunks.append(chunk)
-            self._steps.popleft()
+            self._outbox.popleft()
         return chunks
 
     def _write(self, chunks: list[bytes]) -> None:
@@ -440,3 +481,7 @@ class Attempt:
                 raise
             self.stop(error.message, RETURNED, interrupts=not is_awaited)
             raise JobStopped(error.message) from None
+
+
+def _is_disk_full(error: GomqError) -> bool:
+    return error.code == 'DISK_FULL'

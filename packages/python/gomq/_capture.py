@@ -170,7 +170,8 @@ class FakeBroker:
         fields: Any = {name: job.options[name] for name in job.options.keys() & {'key', 'tenant', 'headers'}}
         fields.update(id=job.id, queue=job.queue, kind=job.kind, checkpoint=stored.checkpoint)
         fields.update(attempt=stored.attempt, max_attempts=stored.max_attempts, postponements=stored.postponements)
-        recorder = Recorder(job.value, [self.memory.jobs[id].status() for id in stored.children], fields)
+        children = [self.memory.jobs[id].status() for id in stored.children]
+        recorder = Recorder(job.value, children, self.memory.steps_of(stored), fields)
         try:
             yield recorder
         except BaseException as error:
@@ -178,6 +179,7 @@ class FakeBroker:
             raise
         finally:
             stored.output += recorder.run.output
+            stored.steps += recorder.new_steps
         if stored.state == 'inWork':
             self._settle(stored, recorder)
 
@@ -187,7 +189,10 @@ class FakeBroker:
         if isinstance(lost := stored.result, NoResult):
             stored.result, stored.error, stored.code = None, lost.error.message, lost.error.code
         if terms := recorder.suspension:
-            stored.children = [*run.after, *(self.memory.add(child)['id'] for child in json.loads(terms.children))]
+            added = [self.memory.add(child)['id'] for child in json.loads(terms.children or b'[]')]
+            stored.children = (
+                self.memory.add_waits(stored, json.loads(terms.steps)) if terms.steps else run.after + added
+            )
             stored.state, stored.on_child_failure = 'blocked', str(terms.fields['onChildFailure'] or 'fail')
         elif run.outcome == 'postponed':
             stored.state, stored.postponements = 'delayed', stored.postponements + 1

@@ -147,8 +147,8 @@ class Queue:
         return self._add_all(self._prepare_all(jobs, options), deadline_in(self._timeout))
 
     def prepare(self, value: object, **options: Unpack[JobOptions]) -> NewJob:
-        """Describes a job for `add_all`, or for the `children` of `Job.suspend`. It stores nothing."""
-        return new_job(self.name, value, options)
+        """Describes a job for `Job.call`, `add_all` or `Job.suspend`. It stores nothing."""
+        return new_job(self.name, value, options, self._settings)
 
     def job(self, id: str) -> JobHandle:
         """Returns the job with this id, without asking the broker."""

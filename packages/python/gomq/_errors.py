@@ -44,7 +44,7 @@ class JobCancelledError(GomqError):
 
 
 class JobStopped(BaseException):
-    """Ends a handler whose job was cancelled, lost or handed over, or has passed its time limit.
+    """Ends a handler whose job was cancelled, lost or handed over, has passed its time limit, or calls or sleeps.
 
     Like `KeyboardInterrupt`, it passes through `except Exception`.
     """

@@ -6,12 +6,12 @@ import math
 import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar
+from typing import Any, Generic, Literal
 
 from ._annotations import restored
 from ._arrival import result_snapshot
 from ._errors import JobCancelledError, JobDeadError, WaitTimeoutError
-from ._results import GuardsResult, NoResult, missing_result, result_in
+from ._results import GuardsResult, NoResult, Result_co, missing_result, restored_if_fit, result_in
 from ._transport import PATIENCE_SECONDS, Line, Transport, is_crowded
 from ._values import request_body, snapshot, value_in
 
@@ -20,14 +20,6 @@ _POLL_SECONDS = 20.0
 _RECALL_SECONDS = 10.0
 _STATUS_FIELDS = ('id', 'state', 'attempt', 'progress', 'result', 'error', 'code')
 ENDS = ('done', 'dead', 'cancelled')
-
-if TYPE_CHECKING:
-    import typing_extensions
-
-    # Before Python 3.13, only type checkers know defaults.
-    Result_co = typing_extensions.TypeVar('Result_co', default=Any, covariant=True)
-else:
-    Result_co = TypeVar('Result_co', covariant=True)
 
 
 @dataclass(frozen=True)
@@ -153,6 +145,10 @@ class JobHandle(Generic[Result_co]):
     def _returning(self, hint: object) -> JobHandle[Any]:
         self._result_hint, self._is_of_task = hint, True
         return self
+
+    def _typed(self, result: object) -> Result_co:
+        typed: Result_co = restored_if_fit(result, lambda: self._result_hint)
+        return typed
 
     def _snapshot(self, result: object) -> object:
         return result_snapshot(result, self._result_hint) if self._is_of_task else snapshot(result, 'the result')

@@ -5,12 +5,12 @@ from __future__ import annotations
 import contextlib
 import math
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping
-from concurrent import futures
 from concurrent.futures import Future
 from datetime import timedelta
 from numbers import Real
 from typing import TYPE_CHECKING, Any, Generic, Literal, Protocol, TypeVar
 
+from ._answers import Parent, end_of, value_of, wait_for
 from ._arrival import checked_snapshot
 from ._errors import InvalidValueError, JobStopped
 from ._handle import JobStatus, child_of
@@ -29,6 +29,9 @@ from ._messages import (
 )
 from ._options import HasId, NewJob, children_in, milliseconds
 from ._outcomes import failure_of
+from ._step_methods import AsyncStepMethods, PlainStepMethods
+from ._step_runners import AsyncSteps, PlainSteps
+from ._steps import Steps
 from ._stop import Stop
 from ._values import COST_MAX, encode, value_in
 
@@ -36,7 +39,6 @@ from ._values import COST_MAX, encode, value_in
 _UNCONFIRMED_BYTES_MAX = 256 * 1024
 _CHUNK_OVERHEAD_BYTES = 64
 _LOG_LINE_LENGTH_MAX = 1000
-_CHECK_SECONDS = 0.05
 
 _CHECKPOINT_ADVICE = 'save dicts with text keys, lists, text, numbers, booleans or None, and convert them back yourself'
 
@@ -48,14 +50,6 @@ if TYPE_CHECKING:
     _Value = typing_extensions.TypeVar('_Value', default=Any)
 else:
     _Value = TypeVar('_Value')
-
-
-class Parent(Protocol):
-    """The process that holds the job's lease."""
-
-    def tell(self, receipt: str, report: Report) -> None: ...
-
-    def ask(self, receipt: str, request: Request) -> Future[Any]: ...
 
 
 class BaseJob(Generic[_Done, _Value]):
@@ -73,6 +67,8 @@ class BaseJob(Generic[_Done, _Value]):
         stop: A `threading.Event`, set when the job is cancelled or lost, has passed its time limit, or must be handed
             over. The handler then gets JobStopped, unless it has seen the event set. Its outcome does not count.
     """
+
+    _steps: Steps
 
     def __init__(self, parent: Parent, queue: str, item: Mapping[str, Any]) -> None:
         self.id: str = item['id']
@@ -163,6 +159,8 @@ class BaseJob(Generic[_Done, _Value]):
             on_child_failure: What the job does if a child is dead or cancelled; 'fail' by default.
             exclusive: Whether the job keeps its key and its `unique` name meanwhile. A job with a key must say.
         """
+        if self._steps.suspends:
+            raise JobStopped('the job is suspended already, at a call or a sleep')
         new = list(children)
         if not all(isinstance(job, NewJob) for job in new):
             raise TypeError('children come from queue.prepare(value); pass jobs that exist in after')
@@ -204,7 +202,9 @@ class BaseJob(Generic[_Done, _Value]):
         raise NotImplementedError
 
     def _tell(self, report: Report) -> _Done:
-        self._parent.tell(self._receipt, report)
+        # The first decision counts, and the suspension for a call is sent only when the handler has ended.
+        if not (isinstance(report, Decision) and self._steps.suspends):
+            self._parent.tell(self._receipt, report)
         return self._done(None)
 
     def _save(self, request: Request) -> _Done:
@@ -224,18 +224,15 @@ class BaseJob(Generic[_Done, _Value]):
             self._refusals.append(error)
             raise
 
-    def _raise_refusal(self, answer: Future[Any]) -> None:
-        error = answer.exception()
-        if isinstance(error, InvalidValueError):
-            self._refusals.append(error)
-        if isinstance(error, JobStopped):
-            self.stop.note_told()
-        if error is not None:
-            raise error
 
-
-class Job(BaseJob[None, _Value]):
+class Job(PlainStepMethods, BaseJob[None, _Value]):
     """What a handler gets that is a plain function. `Job[Order]` tells a type checker the type of `value`."""
+
+    _steps: PlainSteps
+
+    def __init__(self, parent: Parent, queue: str, item: Mapping[str, Any]) -> None:
+        super().__init__(parent, queue, item)
+        self._steps = PlainSteps(parent, self._receipt, self.stop, self._refusals)
 
     def results(self) -> Iterator[JobStatus]:
         """Yields the children that the job has waited for: those of `after`, and then those of `children`.
@@ -252,23 +249,23 @@ class Job(BaseJob[None, _Value]):
             index = page['next']
 
     def _done(self, answer: Future[Any] | None) -> None:
-        while answer is not None and not answer.done():
-            with contextlib.suppress(futures.TimeoutError):
-                answer.exception(_CHECK_SECONDS)
-            self.stop.raise_if_due()
         if answer is not None:
-            self._raise_refusal(answer)
+            wait_for(answer, self.stop)
+            value_of(answer, self.stop, self._refusals)
         self.stop.raise_if_due()
 
 
-class AsyncJob(BaseJob[Awaitable[None], _Value]):
+class AsyncJob(AsyncStepMethods, BaseJob[Awaitable[None], _Value]):
     """What an `async def` handler gets. Its task is cancelled when `stop` is set.
 
     Await its methods. A call that you do not await takes effect too, and its error fails the attempt.
     """
 
+    _steps: AsyncSteps
+
     def __init__(self, parent: Parent, queue: str, item: Mapping[str, Any]) -> None:
         super().__init__(parent, queue, item)
+        self._steps = AsyncSteps(parent, self._receipt, self.stop, self._refusals)
         self._unawaited: dict[Future[Any], None] = {}
 
     async def results(self) -> AsyncIterator[JobStatus]:
@@ -276,7 +273,7 @@ class AsyncJob(BaseJob[Awaitable[None], _Value]):
         index: int | None = 0
         while index is not None:
             answer = self._parent.ask(self._receipt, ReadChildren(index))
-            await _end_of(answer)
+            await end_of(answer)
             for child in answer.result()['children']:
                 yield child_of(child, self._refusals)
             index = answer.result()['next']
@@ -289,8 +286,8 @@ class AsyncJob(BaseJob[Awaitable[None], _Value]):
     async def _await(self, answer: Future[Any] | None) -> None:
         if answer is not None:
             self._unawaited.pop(answer, None)
-            await _end_of(answer)
-            self._raise_refusal(answer)
+            await end_of(answer)
+            value_of(answer, self.stop, self._refusals)
 
     async def _await_rest(self) -> None:
         for answer in list(self._unawaited):
@@ -319,11 +316,3 @@ class _Function(Protocol):
 
 
 Handlers = Handler | Mapping[str, Handler | _Function]
-
-
-async def _end_of(answer: Future[Any]) -> None:
-    import asyncio
-
-    ended, loop = asyncio.Event(), asyncio.get_running_loop()
-    answer.add_done_callback(lambda _: loop.call_soon_threadsafe(ended.set))
-    await ended.wait()

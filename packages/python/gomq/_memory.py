@@ -15,7 +15,18 @@ from ._handle import ENDS
 from ._options import python_fields
 from ._values import value_in
 
-_NO_OPTIONS = ('queue', 'kind', 'body', 'encoding', 'settings', 'followUpOf', 'exactIntegers', 'duplicates', 'name')
+_NO_OPTIONS = (
+    'queue',
+    'kind',
+    'body',
+    'encoding',
+    'settings',
+    'followUpOf',
+    'exactIntegers',
+    'duplicates',
+    'name',
+    'id',
+)
 
 
 @dataclass(frozen=True)
@@ -52,6 +63,7 @@ class Stored:
     error: str | None = None
     code: str | None = None
     output: list[Any] = field(default_factory=list)
+    steps: list[Mapping[str, Any]] = field(default_factory=list)
 
     def status(self) -> dict[str, Any]:
         """The job in an answer."""
@@ -139,12 +151,33 @@ class Memory:
                         return {'id': earlier.job.id, 'isDuplicate': True}
                 elif name[1] == 'dedupeId' or _holds_its_name(earlier):
                     return {'id': earlier.job.id, 'isDuplicate': True}
-            job = _enqueued(item, uuid.uuid4().hex[:24])
+            job = _enqueued(item, item.get('id') or uuid.uuid4().hex[:24])
             max_attempts = item.get('maxAttempts') or item.get('settings', {}).get('maxAttempts', 10)
             stored = Stored(job, item, max_attempts, item.get('after', []), item.get('onChildFailure', 'fail'))
             self.jobs[job.id] = stored
             self._named.update(dict.fromkeys(names, stored))
             return {'id': job.id, 'isDuplicate': False}
+
+    def add_waits(self, stored: Stored, waits: list[Mapping[str, Any]]) -> list[str]:
+        """Stores the calls and sleeps of a suspension. Returns the ids of the jobs to wait for."""
+        after = []
+        for wait in waits:
+            ids = [each if isinstance(each, str) else self.add(each)['id'] for each in wait.get('children', [])]
+            step = {'name': wait['name'], 'kind': 'call' if ids else 'sleep', 'children': ids}
+            stored.steps.append({**step, 'results': [], 'failure': None})
+            after += [*([self.add(wait['notify'])['id']] if 'notify' in wait else []), *ids]
+        return after
+
+    def steps_of(self, stored: Stored) -> list[Mapping[str, Any]]:
+        """As `POST /v1/jobs/steps/resume` answers."""
+        steps = []
+        for step in stored.steps:
+            ends = [self.find(id).status() for id in step['children']]
+            failed = next((end for end in ends if end['state'] != 'done'), None)
+            code = 'JOB_CANCELLED' if failed and failed['state'] == 'cancelled' else 'JOB_DEAD'
+            failure = failed and failure_of_call(step['name'], code, failed['error'])
+            steps.append({**step, 'results': ends, 'failure': failure} if ends else step)
+        return steps
 
     def find(self, id: str) -> Stored:
         if id not in self.jobs:
@@ -169,6 +202,20 @@ class Memory:
         if was_open[0]:
             stored.state = 'cancelled'
         return any(was_open)
+
+
+def stored_step(name: str, result: bytes | GomqError) -> dict[str, Any]:
+    """A step with its JSON, or with the reason why it has none."""
+    stored = (
+        {'result': json.loads(result), 'code': None}
+        if isinstance(result, bytes)
+        else {'result': None, 'code': result.code, 'error': result.message}
+    )
+    return {'name': name, 'kind': 'step', 'results': [stored], 'children': [], 'failure': None}
+
+
+def failure_of_call(name: str, code: str, reason: str | None) -> dict[str, Any]:
+    return {'code': code, 'error': f'the call "{name}" has failed: {reason or "it was cancelled"}', 'childCode': None}
 
 
 def _enqueued(item: Mapping[str, Any], id: str) -> Enqueued:

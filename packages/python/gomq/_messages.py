@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ._errors import GomqError
 from ._outcomes import Outcome
 
 # What a handler tells, without waiting
@@ -61,8 +62,9 @@ class SaveCheckpoint:
 @dataclass
 class Suspend:
     fields: Mapping[str, object]
-    children: bytes
-    checkpoint: bytes | None
+    children: bytes | None = None
+    checkpoint: bytes | None = None
+    steps: bytes | None = None
 
 
 @dataclass
@@ -70,7 +72,22 @@ class ReadChildren:
     index: int
 
 
-Request = Flush | SaveCheckpoint | Suspend | ReadChildren
+class ResumeSteps:
+    """Is answered with the steps of earlier runs."""
+
+
+class BeginStep:
+    """Is refused with JobStopped if the attempt has its outcome, as in a closing worker."""
+
+
+@dataclass
+class StoreStep:
+    name: str
+    result: bytes | GomqError
+    duration_ms: int
+
+
+Request = Flush | SaveCheckpoint | Suspend | ReadChildren | ResumeSteps | BeginStep | StoreStep
 
 # From the child
 

@@ -9,10 +9,11 @@ from collections.abc import Collection, Iterable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from typing import Any, Literal, Protocol, TypedDict
+from typing import Any, Generic, Literal, Protocol, TypedDict
 
 from ._arrival import payload_snapshot
 from ._errors import InvalidValueError
+from ._results import Result_co, restored_if_fit, result_hints
 
 # The id of the job whose handler is running. A full broker keeps room for the jobs that handlers add.
 running_job: ContextVar[str | None] = ContextVar('gomq.running_job', default=None)
@@ -100,12 +101,17 @@ class QueueSettings(TypedDict, total=False):
 
 
 @dataclass(frozen=True)
-class NewJob:
-    """A job that is not stored yet, from `Queue.prepare`. Pass it to `Queue.add_all` or to `Job.suspend`."""
+class NewJob(Generic[Result_co]):
+    """A job that is not stored yet, from `Queue.prepare`. Pass it to `Job.call` or `Queue.add_all`."""
 
     queue: str
     _fields: Mapping[str, object]
     _value: object = field(repr=False)
+    _settings: Mapping[str, object] | None = field(default=None, repr=False)
+
+    def _typed(self, result: object) -> Result_co:
+        typed: Result_co = restored_if_fit(result, result_hints.get((self.queue, str(self._fields.get('kind')))))
+        return typed
 
     def _item(self, **more: object) -> dict[str, object]:
         """The job in a request."""
@@ -113,7 +119,9 @@ class NewJob:
         return {**given, 'body': self._value}
 
 
-def new_job(queue: str, value: object, options: Mapping[str, Any]) -> NewJob:
+def new_job(
+    queue: str, value: object, options: Mapping[str, Any], settings: Mapping[str, object] | None = None
+) -> NewJob:
     """Checks the options, and copies the value. Raises TypeError or InvalidValueError."""
     fields = fields_of({**options, 'after': None, 'headers': None}, JobOptions.__annotations__)
     fields['headers'] = options.get('headers') and dict(options['headers'])
@@ -122,7 +130,7 @@ def new_job(queue: str, value: object, options: Mapping[str, Any]) -> NewJob:
     if isinstance(value, bytes | bytearray | memoryview):
         fields['encoding'] = 'base64'
         value = base64.b64encode(value).decode()
-    return NewJob(queue, fields, payload_snapshot(value))
+    return NewJob(queue, fields, payload_snapshot(value), settings)
 
 
 def new_schedule(

@@ -5,11 +5,13 @@ from __future__ import annotations
 import contextlib
 import inspect
 import pickle
+import threading
 from collections.abc import Callable, Mapping
 from typing import Any
 
 from ._arguments import restore_value
 from ._job import AsyncJob, Job
+from ._step_runners import AtExit
 
 # Returns a context manager. For an async handler, that may be an async one.
 Around = Callable[[Any], contextlib.AbstractContextManager[Any] | contextlib.AbstractAsyncContextManager[Any]]
@@ -56,21 +58,23 @@ class Program:
 
     def call(self, job: Job, watch: contextlib.AbstractContextManager[None] = _UNWATCHED) -> object:
         """Runs the handler in `watch`, inside `around`. Returns None if `around` has swallowed an exception."""
-        with self._around(job), watch:
+        job._steps.handler_thread = threading.get_ident()
+        with AtExit(job._steps.suspend), self._around(job), watch, AtExit(job._steps.end):
             return _checked(self._call_handler(job))
         return None
 
     async def call_async(self, job: AsyncJob, watch: contextlib.AbstractContextManager[None] = _UNWATCHED) -> object:
         """Like `call`."""
-        async with contextlib.AsyncExitStack() as stack:
+        async with AtExit(job._steps.suspend), contextlib.AsyncExitStack() as stack:
             if isinstance(manager := self._around(job), contextlib.AbstractAsyncContextManager):
                 await stack.enter_async_context(manager)
             else:
                 stack.enter_context(manager)
             with watch:
-                result = await self._call_handler(job)
-                await job._await_rest()
-                return _checked(result)
+                async with AtExit(job._steps.end):
+                    result = await self._call_handler(job)
+                    await job._await_rest()
+                    return _checked(result)
         return None
 
     def _call_handler(self, job: Job | AsyncJob) -> Any:

@@ -3,14 +3,29 @@
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Iterable, Mapping
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypedDict
 
 from ._errors import JobStopped
-from ._memory import Enqueued
-from ._messages import Charge, Chunk, Decision, Line, Progress, ReadChildren, Report, Request, SaveCheckpoint, Suspend
+from ._memory import Enqueued, stored_step
+from ._messages import (
+    BeginStep,
+    Charge,
+    Chunk,
+    Decision,
+    Line,
+    Progress,
+    ReadChildren,
+    Report,
+    Request,
+    ResumeSteps,
+    SaveCheckpoint,
+    StoreStep,
+    Suspend,
+)
 from ._options import fields_of
 from ._results import GuardsResult, NoResult, encoded_result
 from ._values import encode, value_in
@@ -33,7 +48,7 @@ class JobFields(TypedDict, total=False):
 
 @dataclass(frozen=True)
 class Child:
-    """A job that the handler has passed to `suspend` in `children`."""
+    """A job that the handler has passed to `call`, or to `suspend` in `children`."""
 
     queue: str
     kind: str | None
@@ -45,13 +60,14 @@ class Run(GuardsResult):
     """What a handler has done. All values have been through JSON, and `run` gives the result of a task its type.
 
     Attributes:
-        outcome: 'done', unless it has called `postpone`, `nack`, `fail` or `suspend`.
+        outcome: 'done', unless it has called `postpone`, `nack`, `fail` or `suspend`, or waits at a call or sleep.
         result: What it has returned, if it is done. If that cannot be stored, reading this raises InvalidValueError.
         output, logs: Its chunks, and the lines of its log.
         checkpoint, progress: The last of each.
         cost: The sum of its charges.
         delay_ms, reason: The arguments of `postpone`, `nack` and `fail`.
-        children, after: The new jobs of `suspend`, and the ids of those that exist.
+        children, after: The new jobs of its calls or of `suspend`, and the ids of those that exist.
+        steps: The names of the steps, calls and sleeps that it has stored.
         enqueued: The other jobs that it has added.
     """
 
@@ -67,12 +83,19 @@ class Run(GuardsResult):
     children: list[Child] = field(default_factory=list)
     after: list[str] = field(default_factory=list)
     enqueued: list[Enqueued] = field(default_factory=list)
+    steps: list[str] = field(default_factory=list)
 
 
 class Recorder:
     """Stands in for the parent process. As there, the first decision counts."""
 
-    def __init__(self, value: object, children: Iterable[Mapping[str, Any]], fields: JobFields) -> None:
+    def __init__(
+        self,
+        value: object,
+        children: Iterable[Mapping[str, Any]],
+        steps: Iterable[Mapping[str, Any]],
+        fields: JobFields,
+    ) -> None:
         # Only the names of the fields are the broker's, and not the keys within them.
         given = fields_of(dict.fromkeys(fields, True), JobFields.__annotations__)
         self.item: dict[str, Any] = {'id': 'test', 'receipt': '', 'attempt': 1, 'maxAttempts': 10}
@@ -82,6 +105,8 @@ class Recorder:
         )
         self.queue = fields.get('queue', 'test')
         self._children = list(children)
+        self._resumed = list(steps)
+        self.new_steps: list[Mapping[str, Any]] = []
         self.suspension: Suspend | None = None
         self.run = Run(checkpoint=_sent(fields.get('checkpoint'), 'the checkpoint'))
 
@@ -116,8 +141,17 @@ class Recorder:
         match request:
             case SaveCheckpoint(checkpoint):
                 self.run.checkpoint = json.loads(checkpoint)
-            case Suspend() if self.run.outcome != 'done':
+            case Suspend() | BeginStep() if self.run.outcome != 'done':
                 answer.set_exception(JobStopped('the attempt has an outcome already'))
+            case Suspend({'onChildFailure': 'fail'}, steps=bytes()):
+                # The error of the call reaches the test.
+                pass
+            case ResumeSteps():
+                answer.set_result({'steps': json.loads(encode(self._resumed)), 'stepsLeft': math.inf})
+            case StoreStep(name, result):
+                self.run.steps.append(name)
+                self.new_steps.append(stored_step(name, result))
+                answer.set_result(stored_step(name, result)['results'][0])
             case Suspend():
                 self._suspend(request)
             case ReadChildren():
@@ -130,8 +164,13 @@ class Recorder:
 
     def _suspend(self, terms: Suspend) -> None:
         self.run.outcome, self.suspension = 'suspended', terms
-        self.run.after = _sent(terms.fields['after'], 'after')
-        for child in json.loads(terms.children):
+        waits = json.loads(terms.steps or b'[]')
+        self.run.steps += [wait['name'] for wait in waits]
+        called = [child for wait in waits for child in [*wait.get('children', []), wait.get('notify')]]
+        self.run.after = _sent(terms.fields.get('after', [each for each in called if isinstance(each, str)]), 'after')
+        for child in (
+            json.loads(terms.children) if terms.children else [each for each in called if isinstance(each, dict)]
+        ):
             value = value_in({**child, 'value': child.get('body')})
             self.run.children.append(Child(child['queue'], child.get('kind'), value))
         if terms.checkpoint is not None:

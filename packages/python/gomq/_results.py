@@ -4,11 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from ._annotations import restored
 from ._errors import GomqError, InvalidValueError
 from ._values import encode
+
+if TYPE_CHECKING:
+    import typing_extensions
+
+    # Before Python 3.13, only type checkers know defaults.
+    Result_co = typing_extensions.TypeVar('Result_co', default=Any, covariant=True)
+else:
+    Result_co = TypeVar('Result_co', covariant=True)
 
 # The annotation of each task's result, by queue and kind. A call evaluates it.
 result_hints: dict[tuple[str, str], Callable[[], object]] = {}
@@ -54,10 +62,13 @@ def result_in(job: Mapping[str, Any]) -> Any:
     if job['state'] == 'done' and job['code'] is not None:
         return missing_result(job['id'], job['error'], job['code'])
     hint = result_hints.get((job.get('queue', ''), job.get('kind', '')))
-    if job['state'] != 'done' or hint is None:
-        return job['result']
+    return restored_if_fit(job['result'], hint if job['state'] == 'done' else None)
+
+
+def restored_if_fit(result: object, hint: Callable[[], object] | None) -> Any:
+    """The result as its annotation says, or else as JSON."""
     try:
-        return restored(job['result'], hint(), f'the result of job {job["id"]}')
+        return result if hint is None else restored(result, hint(), 'the result')
     except Exception:
         # The result does not fit, as after `complete`, or only a type checker can evaluate the annotation.
-        return job['result']
+        return result

@@ -21,7 +21,7 @@ _SIGNAL: int | None = getattr(signal, 'SIGUSR1', None)
 # An exception would leave a pipe, a pool or an import half done for all jobs of the process.
 _SHARED_MODULES = {
     'importlib._bootstrap',
-    *(f'{__package__}.{name}' for name in ('_child', '_job', '_stop', '_pool', '_dispatcher')),
+    *(f'{__package__}.{name}' for name in ('_answers', '_child', '_job', '_stop', '_pool', '_dispatcher')),
 }
 # In these functions it would leave a lock taken, or use up a wake-up that another thread needs.
 _LOCKING_MODULES = {'threading', 'queue', 'logging'}

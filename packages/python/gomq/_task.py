@@ -97,8 +97,8 @@ class Task(Generic[_P, _Result]):
             raise ValueError(f'the task {self.kind} has max_attempts={most}, and using can only lower that')
         return Task(self.queue, self._arguments, {**self._options, **options})
 
-    def prepare(self, /, *args: _P.args, **kwargs: _P.kwargs) -> NewJob:
-        """Describes a call for `Queue.add_all`, or for the `children` of `Job.suspend`. It stores nothing."""
+    def prepare(self, /, *args: _P.args, **kwargs: _P.kwargs) -> NewJob[_Result]:
+        """Describes a call for `Job.call`, `Queue.add_all` or `Job.suspend`. It stores nothing."""
         return self.queue.prepare(self._arguments.payload_of(args, kwargs), **self._options)
 
     def schedule(self, name: str, when: ScheduleTimes, /, *args: _P.args, **kwargs: _P.kwargs) -> None:

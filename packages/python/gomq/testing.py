@@ -8,14 +8,16 @@ from typing import TYPE_CHECKING, Any
 
 from ._annotations import restored
 from ._capture import Capture, FakeBroker
+from ._errors import GomqError
 from ._handle import JobStatus
 from ._job import Handlers
-from ._memory import Enqueued, Memory
+from ._memory import Enqueued, Memory, failure_of_call, stored_step
 from ._program import Around, Program
 from ._recorder import Child, JobFields, Recorder, Run
 from ._results import NoResult
 from ._stand_in import current_stand_in, standing_in
 from ._task import Task
+from ._values import encode
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -44,6 +46,7 @@ def run(
     handler: Task[..., Any] | Handlers,
     value: object = None,
     *,
+    steps: Mapping[str, object] | None = None,
     results: Iterable[object] = (),
     around: Around | None = None,
     **fields: Unpack[JobFields],
@@ -56,22 +59,27 @@ def run(
     Args:
         handler: A task, or what `Queue.work` takes.
         value: The job's payload. For a task, a dict of its arguments.
+        steps: By name, the results of the steps, calls and sleeps that earlier runs have stored. For a call that has
+            failed, give a `JobDeadError`.
         results: For `job.results()`: the result of each child, or a `JobStatus` for one that has failed.
         around: As for `work`.
     """
-    return _typed(handler, _broker().call(*_attempt_of(handler, value, results, around, fields)))
+    return _typed(handler, _broker().call(*_attempt_of(handler, value, steps or {}, results, around, fields)))
 
 
 async def run_async(
     handler: Task[..., Any] | Handlers,
     value: object = None,
     *,
+    steps: Mapping[str, object] | None = None,
     results: Iterable[object] = (),
     around: Around | None = None,
     **fields: Unpack[JobFields],
 ) -> Run:
     """Like `run`, for a test that has an event loop already."""
-    return _typed(handler, await _broker().call_async(*_attempt_of(handler, value, results, around, fields)))
+    return _typed(
+        handler, await _broker().call_async(*_attempt_of(handler, value, steps or {}, results, around, fields))
+    )
 
 
 def _broker() -> FakeBroker:
@@ -80,13 +88,25 @@ def _broker() -> FakeBroker:
 
 
 def _attempt_of(
-    handler: object, value: object, results: Iterable[object], around: Around | None, fields: JobFields
+    handler: object,
+    value: object,
+    steps: Mapping[str, object],
+    results: Iterable[object],
+    around: Around | None,
+    fields: JobFields,
 ) -> tuple[Program, Recorder]:
     if isinstance(handler, Task):
         fields = {'queue': handler.queue.name, 'kind': handler.kind, **fields}
         value = handler._arguments.test_payload_of(value)
         handler = handler._handler()
-    return Program(handler, around), Recorder(value, [_child_of(*each) for each in enumerate(results)], fields)
+    children = [_child_of(*each) for each in enumerate(results)]
+    return Program(handler, around), Recorder(value, children, [_step_of(*each) for each in steps.items()], fields)
+
+
+def _step_of(name: str, result: object) -> dict[str, Any]:
+    if isinstance(result, GomqError):
+        return {**stored_step(name, b'null'), 'failure': failure_of_call(name, result.code, result.message)}
+    return stored_step(name, encode(result, f'the result of the step {name!r}', takes_bytes=True))
 
 
 def _child_of(index: int, result: object) -> dict[str, Any]:

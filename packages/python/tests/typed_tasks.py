@@ -24,6 +24,10 @@ async def look_up(id: int) -> Order:
     return Order(id)
 
 
+async def fetch(id: int) -> Order:
+    return Order(id)
+
+
 @shop.task
 async def ping() -> str:
     return 'pong'
@@ -31,12 +35,25 @@ async def ping() -> str:
 
 @shop.task(takes_job=True)
 def export(job: gomq.Job, rows: int) -> list[str]:
-    job.suspend(children=[refund.prepare(Order(1))])
+    order = job.step('load', Order, rows)
+    assert_type(job.step('count', lambda: order.cents), int)
+    assert_type(job.call('one', refund.prepare(order)), int)
+    assert_type(job.call('all', [refund.prepare(order) for _ in range(rows)]), list[int])
+    assert_type(job.call('both', (refund.prepare(order), look_up.job('id'))), tuple[int, Order])
+    assert_type(job.call('approval', ping.prepare(), notify=lambda id: shop.prepare(id)), str)
+    job.step('pay', refund, 'order')  # type: ignore[arg-type]
+    job.call('value', order)  # type: ignore[call-overload]
+    job.sleep('wait', 5)  # type: ignore[arg-type]
     return []
 
 
 @shop.task(takes_job=True, kind='ask')
 async def answer(job: gomq.AsyncJob, question: str) -> str:
+    assert_type(await job.step('fetch', fetch, 1), Order)
+    assert_type(await job.step('plain', refund, Order(1)), int)
+    assert_type(await job.call('ping', ping.job_async('id')), str)
+    assert_type(await job.call('all', [ping.prepare()]), list[str])
+    await job.step('wrong', fetch, '1')  # type: ignore[call-overload]
     return question
 
 

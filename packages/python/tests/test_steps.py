@@ -1,0 +1,203 @@
+"""Named steps, without a broker."""
+
+import asyncio
+import contextlib
+import sys
+import time
+import unittest
+from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import dataclass
+from datetime import date, timedelta
+from decimal import Decimal
+from unittest import mock
+
+import gomq
+from gomq.testing import Child, capture, run
+
+flows = gomq.connect('http://127.0.0.1:1').queue('flows')
+DAY = timedelta(days=1)
+
+
+@dataclass
+class Order:
+    total: Decimal
+    due: date
+
+
+ORDER = Order(Decimal('9.90'), date(2027, 1, 2))
+
+
+def load() -> Order:
+    return ORDER
+
+
+@flows.task
+def halve(order: Order) -> Decimal:
+    return order.total / 2
+
+
+@flows.task(takes_job=True)
+def refuse(job: gomq.Job) -> None:
+    job.fail('no money')
+
+
+@flows.task(takes_job=True)
+def refund(job: gomq.Job) -> Decimal:
+    order = job.step('load', load)
+    first, second = job.call('halves', (halve.prepare(order), halve.enqueue(order)))
+    job.sleep('wait', DAY)
+    try:
+        job.call('pay', refuse.prepare())
+    except gomq.JobDeadError:
+        return first + second + len(job.call('none', []))
+    return Decimal(0)
+
+
+class Results(unittest.TestCase):
+    def test_a_step_returns_its_stored_value_with_its_type_also_the_first_time(self):
+        seen = []
+        for steps in ({}, {'load': ORDER}):
+            run(lambda job: seen.append(job.step('load', load)), steps=steps)
+        self.assertEqual(seen, [ORDER, ORDER])
+        self.assertIsNot(seen[0], ORDER)
+
+    def test_a_result_that_would_not_come_back_equal_raises_only_when_it_is_used(self):
+        self.assertEqual(run(lambda job: job.step('load', lambda: ORDER) is None).steps, ['load'])
+        for use in (lambda order: order.total, bool, str, list, lambda order: order == 1, lambda order: 1 + order):
+            with self.assertRaisesRegex(gomq.InvalidValueError, "'load' is done, but has no result.*annotated"):
+                run(lambda job, use=use: use(job.step('load', lambda: ORDER)))
+
+    def test_a_name_comes_once_unless_its_step_has_raised(self):
+        def handler(job):
+            with contextlib.suppress(ZeroDivisionError):
+                job.step('pay', lambda: 1 / 0)
+            return [job.step('pay', int) for _ in range(job.value)]
+
+        self.assertEqual(run(handler, 1).result, [0])
+        with self.assertRaisesRegex(gomq.InvalidValueError, 'two steps named'):
+            run(handler, 2)
+
+    def test_a_step_beyond_the_limit_is_refused_before_it_runs_and_so_is_each_later_one(self):
+        answer = Future()
+        answer.set_result({'steps': [], 'stepsLeft': 1, 'result': 7, 'code': None})
+        job = gomq.Job(mock.Mock(ask=lambda *_: answer), 'q', {'id': '', 'receipt': '', 'attempt': 1, 'maxAttempts': 1})
+        self.assertEqual(job.step('last', int), 7)
+        for name in ('more', 'undo'):
+            with self.assertRaisesRegex(gomq.GomqError, "'more' is refused"):
+                job.step(name, self.fail)
+
+    def test_odd_arguments_are_refused_before_anything_runs(self):
+        for handler in (
+            lambda job: job.step('', self.fail),
+            lambda job: job.step('\U0001f600' * 129, self.fail),
+            lambda job: job.step('a', 5),
+            lambda job: job.step('a', asyncio.sleep, 0),
+            lambda job: job.sleep('a', 5),
+            lambda job: job.call('a', ORDER),
+            lambda job: job.call('a', refuse.prepare(), notify=str),
+        ):
+            with self.assertRaises((TypeError, gomq.InvalidValueError)):
+                run(handler)
+
+
+class Calls(unittest.TestCase):
+    def test_a_capture_runs_a_whole_flow(self):
+        with capture():
+            self.assertEqual(refund.enqueue().result(), ORDER.total)
+
+    def test_a_run_ends_at_the_first_wait_that_it_was_not_given(self):
+        first = run(refund)
+        self.assertEqual((first.outcome, first.steps, len(first.after)), ('suspended', ['load', 'halves'], 1))
+        self.assertEqual(first.children, [Child('flows', 'halve', {'order': {'total': '9.90', 'due': '2027-01-02'}})])
+        steps = {'halves': [Decimal(1), Decimal(2)], 'wait': None, 'pay': gomq.JobDeadError('no', 'JOB_DEAD')}
+        self.assertEqual(run(refund, steps=steps).result, Decimal(3))
+
+    def test_a_handler_that_swallows_the_suspension_takes_no_step_and_decides_nothing(self):
+        def handler(job):
+            for call in (
+                lambda: job.sleep('wait', DAY),
+                lambda: job.step('undo', job.log, 'undone'),
+                lambda: job.call('more', refuse.prepare()),
+                job.suspend,
+            ):
+                with self.assertRaises(gomq.JobStopped):
+                    call()
+            job.fail('swallowed')
+
+        done = run(handler)
+        self.assertEqual((done.outcome, done.steps, done.logs), ('suspended', ['wait'], []))
+
+    def test_around_sees_no_error(self):
+        ends = []
+
+        @contextlib.contextmanager
+        def around(job):
+            yield
+            ends.append(job.id)
+
+        self.assertEqual((run(refund, around=around).outcome, ends), ('suspended', ['test']))
+
+    def test_the_calls_of_threads_make_one_suspension_after_their_steps(self):
+        def handler(job):
+            pool = ThreadPoolExecutor()
+            pool.submit(job.step, 'slow', time.sleep, 0.3)
+            return list(pool.map(lambda name: job.call(name, refuse.prepare()), 'abc'))
+
+        first, *calls = run(handler).steps
+        self.assertEqual((first, sorted(calls)), ('slow', ['a', 'b', 'c']))
+
+
+class Async(unittest.TestCase):
+    def test_gathered_branches_make_one_suspension_however_many_stored_steps_each_has(self):
+        async def handler(job):
+            async def branch(count):
+                for index in range(count):
+                    await job.step(f'{count} {index}', self.fail)
+                await job.sleep(f'wait {count}', DAY)
+
+            await asyncio.gather(job.step('slow', asyncio.sleep, 0.05), branch(0), branch(50))
+
+        done = run(handler, steps={f'50 {index}': None for index in range(50)})
+        self.assertEqual(done.steps, ['slow', 'wait 0', 'wait 50'])
+
+    @unittest.skipIf(sys.version_info < (3, 11), 'it has no TaskGroup')
+    def test_a_task_group_lets_its_steps_end_when_a_call_suspends(self):
+        async def handler(job):
+            async with asyncio.TaskGroup() as group:
+                group.create_task(job.step('slow', asyncio.sleep, 0.05))
+                group.create_task(job.sleep('wait', DAY))
+
+        self.assertEqual(run(handler).steps, ['slow', 'wait'])
+
+    def test_when_a_handler_raises_its_running_steps_end_and_no_other_begins(self):
+        ran = []
+
+        async def work(name):
+            await asyncio.sleep(0.02)
+            ran.append(name)
+
+        async def handler(job):
+            async def branch():
+                await job.step('slow', work, 'slow')
+                await job.step('next', ran.append, 'next')
+
+            await asyncio.gather(branch(), job.step('slower', asyncio.sleep, 0.1), job.step('bad', lambda: 1 / 0))
+
+        with self.assertRaises(ZeroDivisionError):
+            run(handler)
+        self.assertEqual(ran, ['slow'])
+
+    def test_a_timeout_cancels_a_step_which_may_be_tried_again(self):
+        async def handler(job):
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(job.step('ask', asyncio.sleep, 5, 'late'), 0.01)
+            return await job.step('ask', asyncio.sleep, 0, 'again')
+
+        self.assertEqual(run(handler).result, 'again')
+
+    def test_the_error_of_a_step_that_is_not_awaited_fails_the_attempt(self):
+        async def handler(job):
+            job.step('bill', lambda: 1 / 0).close()
+
+        with self.assertRaises(ZeroDivisionError):
+            run(handler)
