@@ -274,3 +274,62 @@ test('a duplicate that a call waits for is not cancelled with the flow', async (
   await job.cancel({ children: true })
   expect(await earlier.status()).toMatchObject({ state: 'queued' })
 })
+
+test('stored steps of another branch do not count as compensation for a failed call', async () => {
+  const { parents, doubles, bad } = await flowWorld()
+  bad.add(1)
+  parents.work(async (job) => {
+    const steps = async () => {
+      for (const name of 'abcdefgh') await job.step(name, () => {})
+    }
+    // In the first run all steps are stored before the call.
+    const pay = () => job.call('pay', doubles.prepare(1))
+    return job.checkpoint
+      ? (await Promise.all([pay(), steps()]))[0]
+      : steps().then(() => job.saveCheckpoint(1).then(pay))
+  })
+  const job = await parents.add(1)
+  await expect(job.result()).rejects.toThrow('1 is bad')
+  bad.clear()
+  await job.retry()
+  expect(await job.result()).toBe(2)
+})
+
+test('an async schema refuses a child before the job suspends', async () => {
+  const { mq, parents } = await flowWorld()
+  const others = mq.queue('others', { schema: z.number().refine(async (value) => value > 0, 'too small') })
+  parents.work((job) => job.call('other', others.prepare(0)).catch(({ message }) => message))
+  expect(await (await parents.add(1)).result()).toContain('too small')
+})
+
+test('removing a flow spares the job that an earlier call has duplicated', async () => {
+  const { mq, parents } = await flowWorld()
+  const others = mq.queue('others')
+  const earlier = await others.add(1, { unique: 'u' })
+  parents.work(async (job) => {
+    await job.call('shared', others.prepare(2, { unique: 'u' }))
+    await job.sleep('wait', DAY_MS)
+  })
+  const job = await parents.add(1)
+  await reaches(job, { state: 'blocked' })
+  await earlier.complete(1)
+  await reaches(job, { state: 'delayed' })
+  await job.remove({ children: true })
+  expect(await earlier.result()).toBe(1)
+})
+
+test('the calls of a job have at most 10,000 children together', async () => {
+  const { mq, parents } = await flowWorld()
+  const others = mq.queue('others')
+  others.work(() => {}, { batch: { size: 1_000 } })
+  parents.work(async (job) => {
+    await job.call(
+      'many',
+      Array.from({ length: 10_000 }, (_, value) => others.prepare(value)),
+    )
+    await job.call('more', others.prepare(0))
+  })
+  const job = await parents.add(1)
+  await expect(job.result()).rejects.toThrow('at most 10000 children together')
+  expect(await job.status()).toMatchObject({ attempt: 1, children: { done: 10_000 } })
+})

@@ -183,3 +183,14 @@ test('steps survive a crash and a clean restart of the broker', async () => {
   }
   expect(await job.result()).toEqual([1, 2])
 })
+
+test('a step beyond the 64 MiB of a job is done without its result, counting those of earlier attempts', async () => {
+  const queue = (await queueWorld()).mq.queue('q', { retry })
+  queue.work(async (job) => {
+    const step = (i: number) => job.step(`${i}`, () => new Uint8Array(4_000_000))
+    for (let i = 0; i < 16; i++) await step(i)
+    if (job.attempt === 1) throw new Error('away')
+    return (await step(16)).length
+  })
+  await expect((await queue.add(1)).result()).rejects.toThrow(/"16" is done, but has no result.*67108864 bytes/)
+})
