@@ -585,6 +585,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         holdMs: null,
         otherJobs: null,
         clearsCheckpoint: null,
+        fromStep: null,
         output: null,
         result: null,
         id: null,

@@ -215,7 +215,7 @@ export class EngineOutbox implements Outbox {
   jobNotCopied(group: string, jobId: string): void {
     this.#parts.pacedLog.warn(
       { group: printable(group), jobId },
-      'a dead job is larger than 16 MiB, so the dead-letter queue gets no copy; retry or remove it in its own queue',
+      'a dead job is larger than 16 MiB, or its steps exceed 8 MiB or the free capacity, so the dead-letter queue gets no copy; retry or remove it in its own queue',
     )
   }
 

@@ -6,7 +6,12 @@ import { groupUrl } from '../words.js'
 import { RUN_STATES } from './job-words.js'
 
 /** The changes that fit the state of a job. An open job is cancelled, and one that has finished is removed. */
-export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly onDone: () => void }): JSX.Element {
+export function JobButtons(props: {
+  readonly job: JobInfo
+  readonly hasSteps?: boolean
+  readonly onDone: () => void
+}): JSX.Element {
+  const { job, hasSteps, onDone } = props
   const { id, state, group, children } = job
   return (
     <>
@@ -21,7 +26,7 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
           onDone={onDone}
         />
       )}
-      {state === 'dead' && job.checkpoint !== undefined && (
+      {state === 'dead' && (job.checkpoint !== undefined || hasSteps) && (
         <Change
           label="Start over"
           confirmation="Clear its checkpoint and retry? Finished steps run again."

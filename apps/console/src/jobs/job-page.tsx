@@ -21,6 +21,7 @@ import { JobSteps } from './job-steps.js'
 import { StateMark } from './job-table.js'
 import { JobWait } from './job-waits.js'
 import { millisText, timingText } from './job-words.js'
+import { NamedSteps, useSteps } from './named-steps.js'
 
 interface JobProps {
   readonly id: string
@@ -30,6 +31,11 @@ interface JobProps {
 /** One job: its state, its attempts, its value and result, its flow and its children. */
 export function JobPage({ id, query }: JobProps): JSX.Element {
   const job = usePolled(call('getJob', { id, valueLength: SHOWN_MAX }))
+  const steps = useSteps(id)
+  const refresh = () => {
+    job.refresh()
+    steps.refresh()
+  }
   const { state, queue, topic, encoding } = job.answer ?? {}
   const { mayPublish } = usePermissions(topic)
   const [retryButton, closeRetry] = useFormButton('Edit and retry')
@@ -46,7 +52,7 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
             {hasPayload && state === 'dead' && !closeRepeat && retryButton}
             {hasPayload && isRepeatable(job.answer) && !closeRetry && repeatButton}
             {queue != null && state !== 'inWork' && !isJobEnd(job.answer.state) && completeButton}
-            {!close && !closeComplete && <JobButtons job={job.answer} onDone={job.refresh} />}
+            {!close && !closeComplete && <JobButtons job={job.answer} hasSteps={steps.total > 0} onDone={refresh} />}
           </div>
         )}
       </header>
@@ -73,6 +79,7 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
         {(known) => (
           <>
             <Details job={known} onDone={job.refresh} />
+            <NamedSteps job={known} page={steps} onDone={refresh} />
             {(known.children > 0 || known.parents) && <JobFlow id={id} />}
             {known.children > 0 && <JobChildren parent={known} state={filterIn(query).state} />}
           </>

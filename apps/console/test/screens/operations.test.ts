@@ -31,6 +31,7 @@ const SCREENS: Readonly<Record<string, readonly OperationName[]>> = {
   'jobs/job-list.tsx': ['countJobs', 'listJobs'],
   'jobs/job-output.tsx': ['getJobChunks'],
   'jobs/job-page.tsx': ['getJob'],
+  'jobs/named-steps.tsx': ['getJobSteps'],
   'messages/group-step.tsx': ['cancelRetries'],
   'messages/message-page.tsx': ['searchMessages', 'getMessageHistory', 'cancelDelayed', 'deliverDelayed'],
   'messages/message-value.tsx': ['readMessages'],

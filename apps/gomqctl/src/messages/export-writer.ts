@@ -74,9 +74,10 @@ export class ExportWriter {
     batch: Uint8Array,
     record: StoredRecord | UnreadableRecord,
     ownDueMs?: number,
-    found?: FoundJob,
+    found?: FoundJob | UnreadableRecord,
     checkpoint?: StoredRecord | UnreadableRecord,
   ): Promise<void> | void {
+    if (found !== undefined && 'reason' in found) return this.#warnOfUnreadable(found)
     const job = found?.job
     if ('reason' in record) return this.#warnOfUnreadable(record)
     if (checkpoint !== undefined && 'reason' in checkpoint) return this.#warnOfUnreadable(checkpoint)

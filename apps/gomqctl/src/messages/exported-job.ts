@@ -1,4 +1,4 @@
-import type { CommittedState } from '@gomq/engine'
+import type { CommittedState, StepLocations } from '@gomq/engine'
 import { isPostponement, ownKeepMsOf, storedWaitOf, suspensionOf, topicInForce } from '@gomq/engine'
 import {
   JOB_KEEP_MS_MAX,
@@ -34,6 +34,10 @@ export interface FoundJob {
   readonly source: number
   /** The offset of its checkpoint, if it has one. */
   readonly checkpointAt: number | undefined
+  /** Where its named steps are, if it has some. */
+  readonly stepsAt: StepLocations | undefined
+  /** Their records, once they are read. */
+  readonly steps?: readonly Uint8Array[]
   /** Whether it has ever suspended, and so no longer expires. */
   readonly hasSuspended: boolean
   /** Whether it keeps its key and its `unique` name until it ends. */
@@ -44,7 +48,12 @@ export interface FoundJob {
  * The job whose message is at `offset` in a topic of a queue. Undefined for a job that is removed, and for an earlier
  * copy of a job's message. A requeued job may have only such copies.
  */
-export function exportedJobAt(state: CommittedState, offset: number, nowMs: number): FoundJob | undefined {
+export function exportedJobAt(
+  state: CommittedState,
+  offset: number,
+  nowMs: number,
+  steps: ReadonlyMap<number, StepLocations>,
+): FoundJob | undefined {
   const { jobs, delays } = state
   const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.rowIdAt(offset))
   if (row === undefined || (row.offset !== offset && row.offset !== row.rowId)) return undefined
@@ -73,6 +82,7 @@ export function exportedJobAt(state: CommittedState, offset: number, nowMs: numb
           : delays.dueMsOf(row.offset),
     source: jobs.updates.sourceOf(row.offset),
     checkpointAt: jobs.checkpoints.byRowId.get(rowId),
+    stepsAt: steps.get(rowId),
     ...suspensionOf(jobs, rowId),
   }
 }

@@ -51,6 +51,8 @@ export interface ExportedMessage extends ExportedContent {
   readonly exclusive?: true
   /** The checkpoint of the job, as msgpack. */
   readonly checkpoint?: ExportedBytes
+  /** The records of the job's named steps, as msgpack. */
+  readonly steps?: readonly ExportedBytes[]
   /** The job had ended before the export. If its `state` says otherwise, a user wants it to run again. */
   readonly hasEnded?: true | undefined
   /**
@@ -63,7 +65,11 @@ export interface ExportedMessage extends ExportedContent {
 /** A job to import, and where it came from. */
 export interface ImportedJob extends ExportedJob {
   readonly origin: Pick<ExportedMessage, 'topic' | 'offset' | 'timestamp' | 'notInto' | 'hasEnded'>
-  readonly reached: { readonly isExclusive: true | undefined; readonly checkpoint: Uint8Array | undefined }
+  readonly reached: {
+    readonly isExclusive: true | undefined
+    readonly checkpoint: Uint8Array | undefined
+    readonly steps: Uint8Array[] | undefined
+  }
 }
 
 /**
@@ -74,7 +80,7 @@ export function exportedMessage(
   batch: Uint8Array,
   record: StoredRecord,
   deliverAt?: number,
-  { job, hasSuspended, isExclusive }: Partial<FoundJob> = {},
+  { job, hasSuspended, isExclusive, steps }: Partial<FoundJob> = {},
   checkpoint?: Uint8Array,
 ): ExportedMessage {
   const { offset, timestamp } = record
@@ -85,6 +91,7 @@ export function exportedMessage(
     ...(job && isJobEnd(job.state) && { hasEnded: true }),
     ...(isExclusive && { exclusive: true }),
     ...(checkpoint && { checkpoint: exported(checkpoint) }),
+    ...(steps && { steps: steps.map(exported) }),
     offset,
     timestamp,
     qos: qosOf(batch) as 0 | 1 | 2,
@@ -142,6 +149,7 @@ export function importedMessage(
         reached: {
           isExclusive: message.exclusive === true || undefined,
           checkpoint: checkpoint === undefined ? undefined : Buffer.from(imported(checkpoint)),
+          steps: message.steps?.map((step) => Buffer.from(imported(step))),
         },
       },
     }),
@@ -180,13 +188,13 @@ function parsed(line: string): ExportedMessage {
     throw usageError(`it is not a message from 'gomqctl log export': it ${why}`)
   }
   try {
-    const { topic, timestamp, key = '', headers = {}, checkpoint = '', value } = message
+    const { topic, timestamp, key = '', headers = {}, checkpoint = '', steps = [], value } = message
     if (
       typeof topic === 'string' &&
       (message.job === undefined || JOB_ID_PATTERN.test(message.job.id)) &&
       (message.notInto === undefined || Array.isArray(message.notInto)) &&
       typeof timestamp === 'number' &&
-      [key, value, checkpoint, ...Object.values(headers)].every(isExported)
+      [key, value, checkpoint, ...steps, ...Object.values(headers)].every(isExported)
     )
       return message
   } catch {

@@ -108,11 +108,10 @@ export class JobImporter {
       else await this.#countKnown(job)
       return false
     } catch (error) {
-      if (GomqError.from(error).code !== 'NO_SUCH_JOB') throw error
+      const why = whyLeftOut(GomqError.from(error), reached.steps !== undefined)
+      if (why === undefined) throw error
       this.isComplete = false
-      this.#reporter.warn(
-        `job ${id} is left out, because the broker lacks one of its children; import them first, or take them out of its "after"`,
-      )
+      this.#reporter.warn(`job ${id} is left out, because ${why}`)
       return false
     }
   }
@@ -162,4 +161,13 @@ export class JobImporter {
     // The errors of cancelled jobs are a closed set of values, which the log stores by number.
     if (isGone || cancelled?.error === CANCEL_REASONS.groupDeleted) this.isComplete = false
   }
+}
+
+/** Why the broker has refused one job; undefined: the error is not that of one job, and ends the import. */
+function whyLeftOut({ code, subcode, message }: GomqError, hasSteps: boolean): string | undefined {
+  if (code === 'NO_SUCH_JOB')
+    return 'the broker lacks one of its children; import them first, or take them out of its "after"'
+  if (hasSteps && code === 'LIMIT_EXCEEDED' && subcode === undefined)
+    return `its steps are too large for one request (${message}); let it finish in the old broker, or raise --message-bytes-max`
+  return undefined
 }

@@ -8,8 +8,8 @@ import { type StoredRecord, storedRecordsOf, type UnreadableRecord } from './sto
 const KEPT_BYTES_MAX = 256 * 2 ** 20
 
 /**
- * Reads the checkpoints of jobs and the newest values of updated ones for an export. They lie further on in the log
- * than their jobs.
+ * Reads the checkpoints and steps of jobs, and the newest values of updated ones, for an export. They lie further on in
+ * the log than their jobs.
  */
 export class SavedValues {
   readonly #directory: string
@@ -27,7 +27,7 @@ export class SavedValues {
     this.#batches ??= await this.#read(this.#sources)
     const batch = this.#batches.get(offset) ?? (await this.#read(new Set([offset]))).get(offset)
     for (const record of batch === undefined ? [] : storedRecordsOf(batch)) if (record.offset === offset) return record
-    return { offset, reason: 'it has the new value or the checkpoint of a job, and is not in the log' }
+    return { offset, reason: 'it has the new value, the checkpoint or a step of a job, and is not in the log' }
   }
 
   async #read(offsets: ReadonlySet<number>): Promise<Map<number, Uint8Array>> {

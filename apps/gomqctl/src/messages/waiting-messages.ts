@@ -1,4 +1,4 @@
-import type { CommittedState, Schedule } from '@gomq/engine'
+import { type CommittedState, type Schedule, type StepLocations, stepLocationsIn } from '@gomq/engine'
 import { baseOffsetOf, isControl, isDelayed, nextOffsetOf, type Offset, publishedTopicOf } from '@gomq/protocol'
 import { exportedJobAt } from './exported-job.js'
 import { loadState } from './stored-state.js'
@@ -11,6 +11,7 @@ export class WaitingMessages {
   /** The answers are true for the log below this offset. A running broker may have appended more since. */
   readonly endOffset: Offset
   readonly #state: CommittedState
+  readonly #steps: ReadonlyMap<number, StepLocations>
   #read: { readonly from: number; readonly to: number } | undefined
   #readCount = 0
   /** The sources of the updated jobs that were found. */
@@ -18,6 +19,7 @@ export class WaitingMessages {
 
   private constructor(state: CommittedState, endOffset: Offset) {
     this.#state = state
+    this.#steps = stepLocationsIn(state)
     this.endOffset = endOffset
   }
 
@@ -33,10 +35,18 @@ export class WaitingMessages {
     return this.#state.delays.dueMsOf(offset)
   }
 
-  /** The offsets of the values that have replaced those of jobs, and of checkpoints. */
+  /** The offsets of the values that have replaced those of jobs, and of checkpoints, steps and the results of calls. */
   get sources(): Set<number> {
     const { updates, checkpoints } = this.#state.jobs
-    return new Set([...Array.from(updates.sources, ([, source]) => source), ...checkpoints.byRowId.values()])
+    const ofSteps = this.#steps
+      .values()
+      .flatMap(({ offsets, resultsAt }) => [...offsets, ...resultsAt.values()])
+      .filter((at) => at !== null)
+    return new Set([
+      ...Array.from(updates.sources, ([, source]) => source),
+      ...checkpoints.byRowId.values(),
+      ...ofSteps,
+    ])
   }
 
   get schedules(): Iterable<Schedule> {
@@ -45,7 +55,7 @@ export class WaitingMessages {
 
   /** See {@link exportedJobAt}. It finds each job once. */
   jobAt(offset: Offset): ReturnType<typeof exportedJobAt> {
-    const found = exportedJobAt(this.#state, offset, Date.now())
+    const found = exportedJobAt(this.#state, offset, Date.now(), this.#steps)
     if (found === undefined || this.#sources.has(found.source)) return undefined
     if (found.source !== offset) this.#sources.add(found.source)
     return found

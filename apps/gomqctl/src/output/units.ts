@@ -34,3 +34,8 @@ export function distanceText(timeMs: number, nowMs: number): string {
   const distance = roundDurationText(Math.abs(nowMs - timeMs))
   return timeMs > nowMs ? `in ${distance}` : `${distance} ago`
 }
+
+/** Like {@link roundDurationText}, but in milliseconds below a second. */
+export function shortDurationText(ms: number): string {
+  return ms < 1000 ? `${ms}ms` : roundDurationText(ms)
+}

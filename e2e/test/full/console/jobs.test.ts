@@ -584,6 +584,32 @@ test('a dead job shows its checkpoint, and can start over', async () => {
   expect(await job.get()).not.toHaveProperty('checkpoint')
 })
 
+test("a job's page lists its steps in pages, as text, and retries from one", async () => {
+  const [queue, child] = [mq.queue('stepped'), await mq.queue('asked').add(1)]
+  await child.complete('yes')
+  const worker = queue.work(async (job) => {
+    await job.step('<b>load</b>', () => ({ html: '<i>long</i>'.repeat(99) }))
+    await job.call('ask', child)
+    await job.sleep('rest', 5)
+    for (let i = 0; i < 27; i++) await job.step(`row ${i}`, () => i)
+    await job.fail('the bank is away')
+  })
+  const job = await queue.add(1)
+  await job.result().catch(() => {})
+  await worker.close()
+  const page = await open(`jobs/${job.id}`)
+  await see(page, '<b>load</b>')
+  await see(page, /<i>long<.i>.*…/)
+  await see(page, 'Start over')
+  expect(await page.getByRole('table', { name: 'Steps' }).getByRole('link').allTextContents()).toEqual([child.id])
+  await expectAccessible(page)
+  await press(page, 'Last page')
+  await see(page, '26 to 30 of 30')
+  await change(page, 'Retry from here: row 22', 'They run again.')
+  await see(page, '<b>load</b>')
+  expect([(await job.status()).state, (await job.steps()).length]).toEqual(['queued', 25])
+})
+
 test("a job's page shows its output live, as text", async () => {
   const job = await mq.queue('written').add(1)
   const page = await open(`jobs/${job.id}`)

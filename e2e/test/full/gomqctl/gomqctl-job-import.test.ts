@@ -388,6 +388,79 @@ test('imported jobs go on from their checkpoints, also beside others and behind 
   ])
 })
 
+test('imported jobs repeat no step, also in the middle of a call or a sleep', async () => {
+  await using source = await BrokerProcess.start()
+  await using from = await connect(source.url)
+  const ran: string[] = []
+  const work = (mq: GomqClient) => {
+    const parts = mq.queue<string, string>('parts', { maxAttempts: 1 })
+    parts.work(({ value }) => (ran.push(value) && value === 'bad' ? Promise.reject(new Error('no')) : value))
+    return mq.queue<string>('q').work(async (job) => {
+      const loaded = await job.step('load', () => ran.push('load') && 'loaded')
+      const caught = await job.call('try', parts.prepare('bad')).catch(({ code }) => code)
+      if (job.value === 'sleeps') await job.sleep('rest', HOUR_MS)
+      const delayMs = job.value === 'calls' ? HOUR_MS : 0
+      return [loaded, caught, await job.call('both', [parts.prepare('a'), parts.prepare('b', { delayMs })])]
+    })
+  }
+  work(from)
+  const [sleeps, calls] = await from.queue('q').addAll([{ value: 'sleeps' }, { value: 'calls' }])
+  await reaches(sleeps!, { state: 'delayed' })
+  await expect.poll(() => from.queue('parts').counts()).toMatchObject({ done: 1, delayed: 1 })
+  const [, late] = (await calls!.steps()).at(-1)!.children
+
+  await using target = await BrokerProcess.start()
+  await using to = await connect(target.url)
+  ran.length = 0
+  await work(to).ready
+  expect(await gomqctl(target, ['log', 'import'], { input: await exportOf(source) })).toMatchObject({ code: 0 })
+  const [sleeper, caller] = [to.queue('q').job(sleeps!.id), to.queue('q').job(calls!.id)]
+  expect(await sleeper.status()).toMatchObject({ state: 'delayed', at: (await sleeps!.status()).at })
+  expect((await caller.steps()).at(-1), 'it shows no result of a child').toMatchObject({
+    result: undefined,
+    children: [late],
+  })
+  await to.queue('parts').job(late!).runNow()
+  const result = ['loaded', 'JOB_DEAD', ['a', 'b']]
+  expect([await caller.result(), ran]).toEqual([result, ['b']])
+  await sleeper.runNow()
+  expect([await sleeper.result(), ran]).toEqual([result, ['b', 'a', 'b']])
+})
+
+test('an import leaves out a job whose steps are too large, and says so', async () => {
+  await using source = await BrokerProcess.start()
+  await using from = await connect(source.url)
+  from.queue<number>('q').work(async (job) => {
+    for (let i = 0; i < job.value; i++) await job.step(`part ${i}`, () => 'x'.repeat(2 ** 20))
+    await job.sleep('rest', HOUR_MS)
+  })
+  const jobs = await from.queue('q').addAll([3, 20, 3].map((value) => ({ value })))
+  await expect.poll(() => from.queue('q').counts()).toMatchObject({ delayed: 3 })
+  await using target = await BrokerProcess.start()
+  await using to = await connect(target.url)
+  const { code, stderr } = await gomqctl(target, ['log', 'import'], { input: await exportOf(source) })
+  expect([code, stderr]).toEqual([65, expect.stringContaining(`${jobs[1]!.id} is left out, because its steps`)])
+  expect(await to.queue('q').counts()).toMatchObject({ delayed: 2 })
+})
+
+test('jobs show lists the steps of a job, and jobs retry starts from one', async () => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const job = await mq.queue('q').add(1)
+  const worker = mq.queue('q').work(async (own) => {
+    await own.step('load', () => 'x'.repeat(1_000))
+    await own.sleep('rest\x1b[2J', 1)
+    await own.fail()
+  })
+  await reaches(job, { state: 'dead' })
+  await worker.close()
+  const { stdout } = await gomqctl(broker, ['jobs', 'show', job.id])
+  expect(stdout).toMatch(/steps: 2\n.* "load": took \d+ms, result: "x{199}…\n.* "rest.u001b.2J": a sleep of \dms\n/)
+  expect(await gomqctl(broker, ['jobs', 'retry', job.id, '--from-step', 'rest\x1b[2J'])).toMatchObject({ code: 0 })
+  const { steps } = JSON.parse((await gomqctl(broker, ['jobs', 'show', job.id, '--json'])).stdout)
+  expect(steps).toMatchObject([{ name: 'load', result: 'x'.repeat(1_000) }])
+})
+
 test.for([0, HOUR_MS])('an import leaves out a job that a caller has completed; delay: %i', async (delayMs) => {
   await using broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)

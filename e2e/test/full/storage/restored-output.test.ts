@@ -1,7 +1,8 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, type Job, type QueueJob } from '@gomq/client'
 import { expect, onTestFinished, test } from 'vitest'
+import { gomqctl } from '../../support/clients/gomqctl.js'
 import { archiveArgs, archivedMoment, restoreTo } from '../../support/faults/restored-broker.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
@@ -83,4 +84,30 @@ test('no job that runs through a restore is done with a hole in its output', asy
     ]
     expect(answers.map((answer) => answer?.code)).toEqual(Array(3).fill('MESSAGE_REASSIGNED'))
   }
+})
+
+test.for(['archive', 'backup'])('a job goes on behind its steps after a restore from the %s', async (from) => {
+  const [archive, backup] = [temporaryDirectory(), join(temporaryDirectory(), 'backup')]
+  await using broker = await BrokerProcess.start({ args: archiveArgs(archive) })
+  await using mq = await connect(broker.url)
+  let runs = 0
+  mq.queue('children').work(() => ++runs)
+  mq.queue('q').work(async (job) => {
+    const results = [await job.step('load', () => ++runs), await job.call('ask', { queue: 'children', value: 1 })]
+    await job.sleep('rest', 3_600_000)
+    return results
+  })
+  const job = await mq.queue('q').add(1)
+  await expect.poll(() => job.status()).toMatchObject({ state: 'delayed' })
+  const moment = await archivedMoment(broker)
+  await broker.stop()
+  if (from === 'archive') await restoreTo(broker, archive, moment)
+  else {
+    expect(await gomqctl(broker, ['log', 'backup', broker.dataDirectory, backup])).toMatchObject({ code: 0 })
+    rmSync(broker.dataDirectory, { recursive: true })
+    expect(await gomqctl(broker, ['log', 'restore', backup, broker.dataDirectory])).toMatchObject({ code: 0 })
+  }
+  await broker.restart()
+  await job.runNow()
+  expect([await job.result(), runs]).toEqual([[1, 2], 2])
 })

@@ -8,6 +8,7 @@ import {
   type JobState,
   KEY_FILTER_LENGTH_MAX,
   RECEIPT_LENGTH_MAX,
+  STEP_NAME_LENGTH_MAX,
   TENANT_BYTES_MAX,
 } from '@gomq/protocol'
 import {
@@ -308,7 +309,10 @@ const jobChange = (path: string, summary: string): JobChange => ({
   problems: [403, 404, 409, 507],
 })
 
-type RetryChoice = JobChoice & { readonly clearCheckpoint?: boolean | undefined }
+type RetryChoice = JobChoice & {
+  readonly clearCheckpoint?: boolean | undefined
+  readonly fromStep?: string | undefined
+}
 
 export const retryJob: Planned<RetryChoice, { readonly isChanged: true }> = planned<
   RetryChoice,
@@ -317,7 +321,12 @@ export const retryJob: Planned<RetryChoice, { readonly isChanged: true }> = plan
   ...jobChange('/v1/jobs/retry', 'Retries a dead job with its dead children, and resets their attempts.'),
   input: {
     ...CHOICE_FIELDS,
-    clearCheckpoint: oneOf([true, false], 'Removes its checkpoint, so that it starts from the beginning.', false),
+    clearCheckpoint: oneOf(
+      [true, false],
+      'Removes its checkpoint and steps, so that it starts from the beginning.',
+      false,
+    ),
+    fromStep: text(STEP_NAME_LENGTH_MAX, 'Discards the step of this name and all later ones, so that they run again.'),
   },
 })
 

@@ -22,6 +22,9 @@ const SHAPES: Shapes<JobWaitInfo> = {
   used: optional(amount('Beside `rate`: the cost within its last period. It can exceed `count`.')),
   kind: optional(string('With `noWorker`: the queue has workers, but none for this kind. Empty: the job has no kind.')),
   postponements: optional(count('With `delay` and `retry`: its handler has postponed the job, so many times in all.')),
+  isBetweenSteps: optional(
+    boolean('With `delay`: the job has stored steps. So it sleeps, unless an operator has delayed it.'),
+  ),
   isIsolating: optional(
     boolean('With `busy`: workers run the suspects of a crash apart, to find the job that causes it.'),
   ),

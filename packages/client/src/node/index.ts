@@ -35,6 +35,7 @@ export {
   Job,
   type JobEndOptions,
   type JobLogLine,
+  type JobRetryOptions,
   type JobStatus,
   type JobUpdateOptions,
 } from './jobs/job.js'
@@ -51,6 +52,7 @@ export type {
 export type { JobOptions } from './jobs/job-options.js'
 export type { JobOutputOptions, NodeResponse, ServeOutputOptions } from './jobs/job-output.js'
 export type { JobEnd } from './jobs/job-results.js'
+export type { JobStep } from './jobs/job-step.js'
 export type { JobWaitOptions } from './jobs/job-wait-options.js'
 export type { ChildJob, SuspendOptions, SuspendWithChildren } from './jobs/suspend-options.js'
 export type { CloseOptions } from './options/close-options.js'

@@ -10,7 +10,7 @@ import {
 } from '@gomq/protocol'
 import { AwaitedRecord } from '../log/awaited-record.js'
 import type { Job } from '../state/jobs/job.js'
-import type { OutputChange, OutputWriter } from '../state/jobs/job-outputs.js'
+import { NO_WRITER, type OutputChange, type OutputWriter } from '../state/jobs/job-outputs.js'
 import type { Jobs } from '../state/jobs/jobs.js'
 import type { TakenChanges } from './job-port.js'
 import { RESULT_OVERHEAD_BYTES, RESULT_TTL_MS } from './job-results.js'
@@ -48,7 +48,7 @@ export class PendingOutputs {
   /** By group. */
   #unwritten = new Map<string, PendingChange[]>()
   #nextRecord = new AwaitedRecord()
-  /** By row id: the offset of the last named step, while that has not committed. */
+  /** By row id: the offset of the last named step, or of a cut, while that has not committed. */
   readonly #lastSteps = new Map<number, number>()
 
   constructor(stored: Jobs, crc32: Crc32, nowMs: () => number) {
@@ -102,6 +102,12 @@ export class PendingOutputs {
     return this.#add(job, writer, [], Math.max(checkpointAt, job.wait?.suspendedAt ?? OUTPUT_START))
   }
 
+  /** Discards the named steps and the chunks from this offset on. No worker may have the job. */
+  cut(job: Job, from: number): void {
+    this.#add(job, NO_WRITER, [], from, true)
+    this.#add(job, NO_WRITER, [], from)
+  }
+
   /** Takes the changes, with one batch for each group that has new chunks. @param first  where the first will be */
   take(first: number): TakenChanges {
     const [byGroup, record] = [this.#unwritten, this.#nextRecord]
@@ -115,9 +121,9 @@ export class PendingOutputs {
       const builder = new BatchBuilder(RESULTS_PREFIX + group, 1, RESULT_TTL_MS)
       for (const { job, writer, chunks, from: mark, isSteps } of pending) {
         const [{ rowId, offset }, { member, dispatchId, sequence }] = [job, writer]
-        const from = mark === undefined ? next : Math.max(mark, this.#lastStepOf(rowId))
+        const from = mark === undefined ? next : isSteps ? mark : Math.max(mark, this.#lastStepOf(rowId))
         changes.push({ rowId, offset, member, dispatchId, sequence, from, sizes: chunks.map(sizeOf), isSteps })
-        if (isSteps) this.#lastSteps.set(rowId, next)
+        if (isSteps) this.#lastSteps.set(rowId, from)
         for (const value of chunks) {
           builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
           this.recent.add(next++, value)

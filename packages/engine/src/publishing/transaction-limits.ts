@@ -11,6 +11,7 @@ import {
 } from '@gomq/protocol'
 import type { EngineOptions } from '../engine-options.js'
 import { bytesOfResult, RESULT_OVERHEAD_BYTES } from '../job-table/job-results.js'
+import { loggedBytesOf } from '../job-table/pending-outputs.js'
 import { checkUnitBytes } from '../log/commit-queue.js'
 
 /** The largest bulk as a share of the budget. While it is received and written, it is in memory about three times. */
@@ -39,6 +40,7 @@ export function checkTransactionSize(
   const parts = [
     ...given.map(({ batch }) => batch),
     ...(results ?? []).map((result) => ({ byteLength: bytesOfResult(result) })),
+    ...(jobs ?? []).flatMap((each) => (each?.steps ? { byteLength: loggedBytesOf(each.steps) } : [])),
     ...(suspensions ?? []).map(({ checkpoint, steps }) => ({
       byteLength: RESULT_OVERHEAD_BYTES + (checkpoint?.length ?? 0) + bytesOfWaitingSteps(steps),
     })),

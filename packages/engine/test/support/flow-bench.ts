@@ -85,7 +85,9 @@ export class FlowBench extends QueueBench {
   retry(id: number, clearsCheckpoint = false): string | undefined {
     const { group } = this.state.jobs.get(this.state.jobs.rowIdOf(idOf(id))!)!.attributes
     const address = { group, id: idOf(id), name: null }
-    const [answer] = this.ask(({ jobCommands }, reply) => jobCommands.retry(OPERATOR, address, reply, clearsCheckpoint))
+    const [answer] = this.ask(({ jobCommands }, reply) =>
+      jobCommands.retry(OPERATOR, address, reply, { clearsCheckpoint }),
+    )
     return answer instanceof GomqError ? `${answer.code} ${answer.message}` : undefined
   }
 

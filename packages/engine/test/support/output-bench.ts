@@ -1,4 +1,13 @@
-import { decodeUtf8, isJobEnd, type OutputPage, outputItemsOf, PacketType, type QueuereqPacket } from '@gomq/protocol'
+import {
+  decodeStep,
+  decodeUtf8,
+  encodeStep,
+  isJobEnd,
+  type OutputPage,
+  outputItemsOf,
+  PacketType,
+  type QueuereqPacket,
+} from '@gomq/protocol'
 import type { Handed } from './group-bench.js'
 import { CALLER, idOf } from './job-bench.js'
 import { QUEUE, QueueBench, queueJob } from './queue-bench.js'
@@ -26,6 +35,9 @@ export const newReader = (creditBytes: number | null = 32 * 1024): Reader => ({
   resets: 0,
   creditBytes: creditBytes ?? undefined,
 })
+
+/** The record of a step without a result. */
+export const stepOf = (name: string): Uint8Array => encodeStep({ name, kind: 'step', startedMs: 1 })
 
 const SETTINGS = { maxAttempts: 1000, maxInterruptions: 20, ackTimeoutMs: 2_000 }
 const bytesOf = (text: string) => new TextEncoder().encode(text)
@@ -92,6 +104,18 @@ export class OutputBench extends QueueBench {
   /** Nothing commits. */
   sendSteps(run: Run, sequence: number, chunks: Uint8Array[]): number {
     return this.#send(run, { action: 'write', output: { sequence, chunks, isSteps: true } })
+  }
+
+  /** @returns `stored`, or the code of the refusal */
+  storeSteps(run: Run, sequence: number, names: readonly string[]): string | undefined {
+    return this.outcomeOf(run, this.sendSteps(run, sequence, names.map(stepOf)))
+  }
+
+  /** The name of each record of the first page of steps, or the code of the refusal. */
+  readSteps(id: string = idOf(1), group: string = QUEUE): string[] | string {
+    const answer = this.answerTo(this.sendAsk(1, 'steps', { id, group }))!
+    if (answer.type === PacketType.ERROR) return answer.code
+    return (answer.type === PacketType.JOBRESP ? answer.output!.chunks : []).map((each) => decodeStep(each).name)
   }
 
   save(run: Run, checkpoint: string): string | undefined {

@@ -49,6 +49,8 @@ export interface JobWaitFacts {
   readonly kind?: string | undefined
   /** With `delay` and `retry`: its handler has postponed the job, so many times in all. */
   readonly postponements?: number | undefined
+  /** With `delay`: the job has stored steps. So it sleeps, unless an operator has delayed it. */
+  readonly isBetweenSteps?: boolean | undefined
   /** With `busy`: workers run the suspects of a crash apart, to find the job that causes it. */
   readonly isIsolating?: boolean | undefined
   /** Set if the job is due, and waits as its application has asked, such as for a budget or an approval. */

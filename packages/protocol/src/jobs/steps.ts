@@ -1,15 +1,12 @@
 import { GomqError } from '../errors.js'
 import { GROUP_REASON_LENGTH_MAX } from '../limits.js'
 import { bytes, integer, list, message, nullable, oneOf, text } from '../packets/field.js'
-import { JOB_AFTER_MAX, JOB_NAME_BYTES_MAX, type ListedJob } from '../packets/job.js'
+import { JOB_AFTER_MAX, JOB_NAME_BYTES_MAX, JOB_STEPS_MAX, type ListedJob } from '../packets/job.js'
 import { tuple } from '../packets/tuple.js'
 import { refuse } from '../refuse.js'
 import { shown } from '../text/shown-value.js'
 import { decodeMsgpack, encodeMsgpack } from '../wire/msgpack.js'
 import type { PackedResult } from './job-result.js'
-
-/** The most named steps of one job, with its calls and sleeps. Each of its runs reads them all. */
-export const JOB_STEPS_MAX = 10_000
 
 /** The most bytes that the results of a job's steps have together. Its worker has them in memory. */
 export const JOB_STEP_RESULTS_BYTES_MAX: number = 64 * 1024 * 1024
@@ -31,7 +28,7 @@ export interface Step {
   readonly startedMs: number
   /** For how long its function ran, or how long the sleep is; 0 for a call. */
   readonly durationMs: number
-  /** One for a `step`. A call has them in place of `children` if it was copied without these. */
+  /** One for a `step`. An imported call has one for each child, which counts if that child's id is empty. */
   readonly results: PackedResult[]
   /** The ids of a call's children, which have its results. */
   readonly children: string[]
@@ -74,6 +71,18 @@ export function decodeStep(record: Uint8Array): Step {
 /** The steps of a job by name, in the order in which each was first stored. @throws GomqError MALFORMED_FRAME */
 export function stepsIn(records: readonly Uint8Array[]): Map<string, Step> {
   return new Map(records.map(decodeStep).map((step) => [step.name, step]))
+}
+
+/** What the readers of a job see of a step. A call's results are its children's, which have their own permissions. */
+export function shownResultOf({ kind, results, failure }: Step): PackedResult {
+  const own = kind === 'step' ? results[0] : undefined
+  const { code = null, error = null } = failure ?? own ?? {}
+  return { value: own?.value ?? null, code, error }
+}
+
+/** The ids of the children from which a run of the job still reads the end of this call. */
+export function neededChildrenOf({ children, failure }: Pick<Step, 'children' | 'failure'>): string[] {
+  return failure === null ? children.filter((id) => id !== '') : []
 }
 
 /** @throws GomqError INVALID_ARGUMENT */

@@ -47,9 +47,12 @@ export class StoredSteps {
   /** The results of a step that has not failed; undefined: the job has lost one of its children. */
   resultsOf({ children, results }: Step): readonly PackedResult[] | undefined {
     if (children.length === 0) return results
-    const found = children.flatMap((id) => this.#children.get(id) ?? [])
-    if (found.length < children.length) return undefined
-    return found.map(({ result, code, error }) => ({ value: result, code, error }))
+    const found = children.flatMap((id, i) => {
+      const child = this.#children.get(id)
+      if (child !== undefined) return { value: child.result, code: child.code, error: child.error }
+      return (id === '' && results[i]) || []
+    })
+    return found.length < children.length ? undefined : found
   }
 }
 

@@ -80,6 +80,9 @@ export const JOB_PROGRESS_BYTES_MAX = 1_024
 /** The largest checkpoint of a job, in bytes of msgpack. Each delivery of the job carries it. */
 export const JOB_CHECKPOINT_BYTES_MAX = 65_536
 
+/** The most named steps of one job, with its calls and sleeps. Each of its runs reads them all. */
+export const JOB_STEPS_MAX = 10_000
+
 /** The most lines that the log of a job keeps: the newest. The broker has the place of each in memory. */
 export const JOB_LOG_LINES_MAX = 200
 
@@ -151,6 +154,8 @@ export interface BatchJobs {
    * name, and is its duplicate. If that job may have started, the new one is stored.
    */
   readonly isReplacing?: boolean | null | undefined
+  /** For a queue's job in a batch of its own: the records of the named steps that it had in an earlier log. */
+  readonly steps?: Uint8Array[] | null | undefined
 }
 
 /** What the jobs of a batch need not have in common. The topic of the batch ends with their priority. */
@@ -316,6 +321,7 @@ export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
   isExclusive: addedLater(bool),
   checkpoint: addedLater(bytes),
   isReplacing: addedLater(bool),
+  steps: addedLater(list(bytes, JOB_STEPS_MAX)),
 })
 
 /** Pairs of ids in TRANSACTED. */

@@ -1,5 +1,6 @@
 import { JOB_KIND_BYTES_MAX } from '../jobs/job-trait-table.js'
 import { PROCESS_NAME_LENGTH_MAX } from '../jobs/process-name.js'
+import { STEP_NAME_LENGTH_MAX } from '../jobs/steps.js'
 import { GROUP_DETAIL_LENGTH_MAX, GROUP_NAME_BYTES_MAX, GROUP_PRIORITY_MAX } from '../limits.js'
 import type { GroupSettingsPart } from '../settings/group-settings.js'
 import { TENANT_BYTES_MAX } from '../settings/tenants.js'
@@ -195,6 +196,8 @@ export interface QueuereqPacket {
   readonly output?: OutputWrite | null | undefined
   /** For `complete`, as msgpack. */
   readonly result?: Uint8Array | null | undefined
+  /** For `retry` of one job: discards the step of this name, and all that were stored after it. */
+  readonly fromStep?: string | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -314,6 +317,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     clearsCheckpoint: addedLater(bool),
     output: addedLater(outputWriteField),
     result: addedLater(bytes),
+    fromStep: addedLater(text(STEP_NAME_LENGTH_MAX)),
   },
 }
 

@@ -1,7 +1,7 @@
 import type { StoppingRule } from '../jobs/flows.js'
-import { JOB_STEPS_MAX, STEP_NAME_LENGTH_MAX } from '../jobs/steps.js'
+import { STEP_NAME_LENGTH_MAX } from '../jobs/steps.js'
 import { addedLater, bool, bytes, type Field, integer, list, nullable, oneOf, text, u32 } from './field.js'
-import { JOB_AFTER_MAX, JOB_NAME_BYTES_MAX } from './job.js'
+import { JOB_AFTER_MAX, JOB_NAME_BYTES_MAX, JOB_STEPS_MAX } from './job.js'
 import { tuple } from './tuple.js'
 
 /** The most jobs that one transaction suspends. */

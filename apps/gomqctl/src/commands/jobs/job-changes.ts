@@ -56,6 +56,7 @@ interface ChangeOptions extends QueryOptions, DryRunInput {
   readonly allQueues?: boolean
   readonly children?: boolean
   readonly clearCheckpoint?: boolean
+  readonly fromStep?: string
 }
 
 /** Adds `jobs cancel`, `retry`, `run` and `remove`. Each is for the named jobs, or for all that match. */
@@ -83,8 +84,12 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
           throw usageError(
             `--dry-run is for jobs that options select${one === 'runJob' ? '; name no job' : ', or for one named job'}`,
           )
-        const { children, clearCheckpoint } = options
-        const more = { ...(children && { children }), ...(clearCheckpoint && { clearCheckpoint }) }
+        const { children, clearCheckpoint, fromStep } = options
+        const more = {
+          ...(children && { children }),
+          ...(clearCheckpoint && { clearCheckpoint }),
+          ...(fromStep !== undefined && { fromStep }),
+        }
         const unique = [...new Set(named)]
         if (options.dryRun && one !== 'runJob')
           return forJob(named[0]!, options, (choice) => makeChange(run, one, { ...choice, ...more }, {}))
@@ -111,7 +116,10 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
       },
     })
     addSelection(command).argument('[jobs...]', `each by ${JOB_HELP}`)
-    if (verb === 'retry') command.option('--clear-checkpoint', 'start the named jobs from the beginning')
+    if (verb === 'retry')
+      command
+        .option('--clear-checkpoint', 'start the named jobs from the beginning')
+        .option('--from-step <name>', 'run this step of the named jobs again, and all later ones')
     if (verb === 'remove') command.option('--children', CHILDREN_HELP)
   }
 }
@@ -163,6 +171,7 @@ async function changeMatching(
   const { queue, group, allQueues, state, children } = options
   if (verb === 'remove' || verb === 'cancel' ? state === undefined : !isSelected(options)) throw usageError(EITHER)
   if (options.clearCheckpoint) throw usageError('--clear-checkpoint is for named jobs; name them')
+  if (options.fromStep !== undefined) throw usageError('--from-step is for named jobs; name them')
   if (children) throw usageError('--children is for named jobs; name the parents')
   if ((queue ?? group ?? allQueues) === undefined)
     throw usageError('name the jobs with --queue or --group, or give --all-queues')

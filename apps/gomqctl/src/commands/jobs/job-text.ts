@@ -11,7 +11,7 @@ import {
 } from '@gomq/protocol'
 import { timeText } from '../../output/format.js'
 import { type Columns, timeCell } from '../../output/lists.js'
-import { roundDurationText } from '../../output/units.js'
+import { shortDurationText } from '../../output/units.js'
 import { attemptLines } from './attempt-text.js'
 import { ageCell, reasonCell, waitLines } from './wait-text.js'
 
@@ -62,8 +62,7 @@ export function jobLines({ id, group, topic, offset, state, attempt, at, ...job 
     value !== undefined && `  value: ${value}`,
     job.addedAt !== undefined && `  added: ${timeText(job.addedAt)}`,
     job.begunAt != null && `  ${process.stdout.isTTY ? 'started' : 'begun'}: ${timeText(job.begunAt)}`,
-    job.durationMs != null &&
-      `  duration: ${job.durationMs < 1000 ? `${job.durationMs}ms` : roundDurationText(job.durationMs)}`,
+    job.durationMs != null && `  duration: ${shortDurationText(job.durationMs)}`,
     job.worker != null && `  worker: ${job.worker}`,
     job.children > 0 && `  jobs before it: ${job.children}`,
     job.progress !== null && `  progress: ${JSON.stringify(job.progress)}`,

@@ -53,6 +53,7 @@ import {
   queryOf,
 } from './job-choice.js'
 import { ALL_QUEUES_COLUMNS, childrenLines, errorText, JOB_COLUMNS, JOB_LINE_COLUMNS, jobLines } from './job-text.js'
+import { aboutSteps, stepsOf } from './step-text.js'
 import { lostTypesOf, storedPayloadOf, typedValueOf } from './typed-payload.js'
 
 /** Milliseconds that one request of `wait` waits; less than the time limit of a request. */
@@ -206,15 +207,23 @@ Then it enqueues up to 1,000 in each call.
   addCounts(jobs)
   const show = addAdminCommand(jobs, 'show', {
     operation: 'getJob',
-    description: 'print the state, payload, times, attempts, log and result of a job, and its children by state',
+    description: 'print the state, payload, times, attempts, steps, log and result of a job, and its children by state',
     action: async ({ call, globals, reporter }, job: string, { typedJson, ...owner }: ShowOptions) => {
       if (typedJson) return print(`${typedJsonOf(await storedPayloadOf(globals, job, owner))}\n`)
       const found = await forJob(job, owner, call)
       const lost =
         globals.json && found.encoding !== 'base64' && (await lostTypesOf(globals, found.id, {}, found.value))
       if (lost) reporter.warn(`the payload's ${lost} lose their type in JSON; to edit it, use --typed-json`)
-      if (globals.json) return print(`${JSON.stringify(found)}\n`)
-      await print(`${[...jobLines(found), ...(await aboutChildren(globals, found))].map(printable).join('\n')}\n`)
+      if (globals.json) {
+        const steps = await stepsOf(globals, found)
+        return print(`${JSON.stringify({ ...found, ...(steps.length > 0 && { steps }) })}\n`)
+      }
+      const lines = [
+        ...jobLines(found),
+        ...(await aboutSteps(globals, found)),
+        ...(await aboutChildren(globals, found)),
+      ]
+      await print(`${lines.map(printable).join('\n')}\n`)
     },
   })
   show.option('--typed-json', 'print only the payload, with its types, for jobs update --typed-json')

@@ -14,6 +14,7 @@ import { dumpLog, readLogOrigin } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
 import { ExportWriter } from '../../messages/export-writer.js'
 import { exportedSchedule } from '../../messages/exported-schedule.js'
+import { withSteps } from '../../messages/exported-steps.js'
 import { SavedValues } from '../../messages/saved-values.js'
 import { storedRecordsOf } from '../../messages/stored-records.js'
 import { WaitingMessages } from '../../messages/waiting-messages.js'
@@ -86,7 +87,8 @@ export async function exportMessages(
       if (hasJobs ? found === undefined : isDelayed(batch) && dueMs === undefined) continue
       const content = found && found.source !== record.offset ? await savedAt(found.source) : record
       const checkpoint = found?.checkpointAt === undefined ? undefined : await savedAt(found.checkpointAt)
-      const drained = writer.write(batch, content, dueMs, found, checkpoint)
+      const whole = found?.stepsAt ? await withSteps(found, found.stepsAt, savedAt) : found
+      const drained = writer.write(batch, content, dueMs, whole, checkpoint)
       if (drained !== undefined) await drained
     }
     if (!writer.hasReader) return

@@ -209,9 +209,9 @@ function isAlike(other: Gathering | undefined, group: string, timeoutMs: number)
 /**
  * Whether the broker checks something that other jobs lack: `after`, the permission to a reply topic, or a far time.
  */
-function mayBeRefusedAlone({ headers, delay }: PublishRequest, { after }: JobRequest): boolean {
+function mayBeRefusedAlone({ headers, delay }: PublishRequest, { after, steps }: JobRequest): boolean {
   const isFar = delay !== undefined && delay - Date.now() > DELAY_MS_MAX / 2
-  return after !== null || headers?.[REPLY_TO_HEADER] !== undefined || isFar
+  return after !== null || steps !== undefined || headers?.[REPLY_TO_HEADER] !== undefined || isFar
 }
 
 /** Each job may need a batch of its own. All jobs share the deadline of the first. */

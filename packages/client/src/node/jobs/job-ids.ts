@@ -12,6 +12,8 @@ interface ImportedState {
   readonly isExclusive?: true | undefined
   /** As msgpack. */
   readonly checkpoint?: Uint8Array | undefined
+  /** The records of its named steps. */
+  readonly steps?: Uint8Array[] | undefined
 }
 
 /** Random bytes for many ids, because asking the system costs more than the rest of adding a job. */

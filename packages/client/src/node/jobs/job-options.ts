@@ -81,6 +81,8 @@ export interface JobRequest {
   readonly isExclusive?: true | undefined
   /** @internal */
   readonly checkpoint?: Uint8Array | undefined
+  /** @internal */
+  readonly steps?: Uint8Array[] | undefined
   /** Only for a queue: the producer's settings. */
   readonly settings?: GroupSettingsPart | null | undefined
 }
@@ -159,6 +161,7 @@ export function jobRequest(
     laterParent: laterParentOf(given),
     isExclusive: imported?.isExclusive,
     checkpoint: imported?.checkpoint,
+    steps: imported?.steps,
     settings: queue?.settings,
   }
   return { job, options: replacing ?? options }

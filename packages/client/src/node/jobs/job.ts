@@ -1,4 +1,5 @@
 import {
+  checkStepName,
   GomqError,
   isJobEnd,
   JOB_ID_PATTERN,
@@ -37,6 +38,7 @@ import {
   type OptionRules,
   oneOf,
   optionRules,
+  unchecked,
 } from '../options/option-rules.js'
 import type { Duration, Time } from '../options/temporal.js'
 import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
@@ -48,6 +50,7 @@ import {
   serveOutput,
 } from './job-output.js'
 import { resultOf, unpacked } from './job-results.js'
+import { type JobStep, listSteps } from './job-step.js'
 import type { JobWaitOptions } from './job-wait-options.js'
 import { BrokerOutputReader, type OutputReader } from './output-reader.js'
 import { printAs } from './printing.js'
@@ -97,7 +100,18 @@ export interface JobEndOptions {
   readonly children?: boolean | undefined
 }
 
-const RETRY_RULES = optionRules({ clearCheckpoint: oneOf(true, false) }, 'job.retry')
+/** Options of `job.retry`. Give at most one. */
+export interface JobRetryOptions {
+  /** Starts from the beginning: discards the job's checkpoint and all its steps. */
+  readonly clearCheckpoint?: boolean | undefined
+  /** Discards the step, call or sleep of this name, and all that were stored after it. So they run again. */
+  readonly fromStep?: string | undefined
+}
+
+const RETRY_RULES = optionRules<JobRetryOptions>(
+  { clearCheckpoint: oneOf(true, false), fromStep: unchecked },
+  'job.retry',
+)
 const END_RULES = optionRules<JobEndOptions>({ children: oneOf(true, false) }, 'job.cancel or job.remove')
 
 /** A line that a handler has passed to `job.log`. */
@@ -169,6 +183,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
       status: null,
       get: null,
       logs: null,
+      steps: null,
       runNow: () => undefined,
     })
     printAs(Job, 'Job', (job) => {
@@ -389,16 +404,29 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   }
 
   /**
+   * The named steps, calls and sleeps that the job has stored, the oldest first.
+   *
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED
+   */
+  steps(): Promise<JobStep[]> {
+    return listSteps((seen) => this.#ask({ action: 'steps', seen }))
+  }
+
+  /**
    * Retries a dead job, with all its attempts. Resolves when the broker has stored that. The job goes on from its
-   * checkpoint, unless you pass `{ clearCheckpoint: true }`. The dead children that have failed it are retried too.
+   * checkpoint and its steps, unless an option discards them. The dead children that have failed it are retried too.
    *
    * @throws GomqError WRONG_JOB_STATE  the job is not dead, or one of its children is cancelled or no longer kept
+   * @throws GomqError INVALID_ARGUMENT  the job has stored no step named `fromStep`
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}
    * @typeParam Ignored  any other argument, which the method gets as a callback
    */
-  async retry<Ignored = never>(options?: { readonly clearCheckpoint?: boolean } | Ignored): Promise<void> {
+  async retry<Ignored = never>(options?: JobRetryOptions | Ignored): Promise<void> {
     if (isDryRun('job.retry', options)) return
-    await this.#do('retry', isSet(options, 'clearCheckpoint', RETRY_RULES) ? { clearsCheckpoint: true } : {})
+    const clearsCheckpoint = isSet(options, 'clearCheckpoint', RETRY_RULES) || undefined
+    const fromStep = isRecord(options) && Object.hasOwn(options!, 'fromStep') ? Object(options).fromStep : undefined
+    if (fromStep != null) checkStepName(fromStep)
+    await this.#do('retry', { clearsCheckpoint, fromStep })
   }
 
   /**
@@ -495,7 +523,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
 
   async #do(
     action: QueuereqPacket['action'],
-    more?: Pick<QueuereqPacket, 'update' | 'withChildren' | 'clearsCheckpoint' | 'result'>,
+    more?: Pick<QueuereqPacket, 'update' | 'withChildren' | 'clearsCheckpoint' | 'fromStep' | 'result'>,
   ): Promise<QueuerespPacket> {
     if (this.#commit !== undefined) await whenCommitted(this.#commit)
     return askAboutQueue(this.#port, this.group, { action, id: this.#storedId(), ...more })
@@ -531,6 +559,7 @@ export interface FoundJob<Result = unknown, Progress = unknown, Value = unknown>
       | 'remove'
       | 'update'
       | 'logs'
+      | 'steps'
       | 'output'
       | 'serveOutput'
       | 'complete'
@@ -548,6 +577,7 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
     update: async (change: JobUpdateOptions) => (await finding).update(change),
     complete: async (result?: Result) => (await finding).complete(result),
     logs: async () => (await finding).logs(),
+    steps: async () => (await finding).steps(),
     retry: async (options?: unknown) => (await finding).retry(options),
     runNow: async (...extra: []) => (await finding).runNow(...extra),
     remove: async (options?: unknown) => (await finding).remove(options),

@@ -118,6 +118,7 @@ export class OpenBatch {
       isExclusive,
       checkpoint,
       isReplacing,
+      steps: this.#first.job.steps,
     }
   }
 
@@ -125,13 +126,14 @@ export class OpenBatch {
     return delay === this.#first.delay ? this.#bytesMax : SPREAD_BATCH_BYTES_MAX
   }
 
-  /** A job with `after` or a checkpoint, or an exclusive one, needs a batch of its own. */
+  /** A job with `after`, a checkpoint or steps, or an exclusive one, needs a batch of its own. */
   #takesJob(job: JobRequest | undefined): boolean {
     const first = this.#first.job
     if (first === undefined || job === undefined) return first === job
     if (first.group !== job.group || first.after !== null || job.after !== null) return false
     if (!areEqual(first.settings, job.settings)) return false
     if (first.isExclusive || job.isExclusive || first.checkpoint || job.checkpoint) return false
+    if (first.steps || job.steps) return false
     const named = job.name === null ? job : (this.#named ?? job)
     if (named.isReplacing !== job.isReplacing) return false
     return named.isUniqueWhileWaiting === job.isUniqueWhileWaiting && named.sharesName === job.sharesName

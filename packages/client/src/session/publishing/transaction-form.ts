@@ -2,6 +2,7 @@ import {
   type BatchIds,
   type BatchJobs,
   bytesOfWaitingSteps,
+  countedBytesOf,
   GomqError,
   isBulk,
   type JobColumns,
@@ -87,7 +88,7 @@ function tooMany(what: string, limit: number | string): GomqError {
 
 /** The most bytes that the jobs of a batch take in the packet. */
 function bytesOfJobs(jobs: BatchJobs): number {
-  const { group, ids, names, after, settings, columns, laterParent, onChildFailure, borrowed } = jobs
+  const { group, ids, names, after, settings, columns, laterParent, onChildFailure, borrowed, steps } = jobs
   const settingsBytes = settings == null ? 0 : utf8Bytes(JSON.stringify(settings)) + ID_BYTES_MAX
   const namesBytes = sumOf(names, bytesOfText) + (names?.length ?? 0)
   const idsBytes = (ids.length + (after?.length ?? 0) + (laterParent ? 1 : 0)) * JOB_ID_BYTES_MAX
@@ -98,6 +99,7 @@ function bytesOfJobs(jobs: BatchJobs): number {
     namesBytes +
     (onChildFailure ? bytesOfText(onChildFailure) : 0) +
     idsBytes +
+    countedBytesOf(steps ?? []) +
     // An index takes up to three bytes, and so does the length of their list.
     (borrowed ? 3 * (borrowed.length + 1) : 0) +
     (columns ? bytesOfColumns(columns) : 0)

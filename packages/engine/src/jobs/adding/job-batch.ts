@@ -25,6 +25,7 @@ import type { IdentifiedBatch } from '../../dedupe/id-filter.js'
 import { checkCheckpointSize } from '../../job-table/job-results.js'
 import { checkJobDefaults } from '../../state/groups/job-defaults.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import { checkStepRecord } from '../output/step-limits.js'
 
 /** A batch of a transaction, with the jobs that its messages are. */
 export interface JobBatch extends IdentifiedBatch {
@@ -44,7 +45,8 @@ export function topicsIn({ batch, topic, jobs }: JobBatch): readonly string[] {
 export function checkForm(given: JobBatch, nowMs: number): void {
   if (given.isFormChecked) return
   const { batch, ids: dedupeIds } = given
-  const { group, ids, names, after, keepMs, settings, columns, laterParent, isExclusive, checkpoint } = given.jobs!
+  const { group, ids, names, after, keepMs, settings, columns, laterParent, isExclusive, checkpoint, steps } =
+    given.jobs!
   const topic = publishedTopicOf(batch, given.topic)
   validateGroupName(group)
   const { ownsMessages } = jobRulesOf(group)
@@ -72,9 +74,10 @@ export function checkForm(given: JobBatch, nowMs: number): void {
     refuse('the broker takes duplicates out of a batch of jobs; send it uncompressed')
   if (after?.length && (ids.length > 1 || !isDelayed(batch)))
     refuse('a job with after needs a delayed batch of its own')
-  if ((isExclusive || checkpoint) && (ids.length > 1 || !ownsMessages))
-    refuse('a job that is exclusive or has a checkpoint needs a queue, and a batch of its own')
+  if ((isExclusive || checkpoint || steps) && (ids.length > 1 || !ownsMessages))
+    refuse('a job that is exclusive, or has a checkpoint or steps, needs a queue, and a batch of its own')
   if (given.jobs!.isReplacing && !ownsMessages) refuse('replace with unique needs a queue')
   if (given.jobs!.isReplacing && (after?.length || ttlMsOf(batch) > 0)) refuse(REPLACING_JOB_RULE)
   if (checkpoint) checkCheckpointSize(checkpoint)
+  for (const record of steps ?? []) checkStepRecord(record)
 }

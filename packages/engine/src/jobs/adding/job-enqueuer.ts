@@ -41,6 +41,7 @@ import { storedKey } from '../../records/stored-record.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { jobDefaultsIn } from '../../state/groups/job-defaults.js'
 import type { Job } from '../../state/jobs/job.js'
+import { NO_WRITER } from '../../state/jobs/job-outputs.js'
 import type { JobsAddedRecord } from '../../state/jobs/job-records.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/job-transition.js'
@@ -51,6 +52,7 @@ import type { JobSender } from '../capacity/follow-up-capacity.js'
 import type { JobCapacity } from '../capacity/job-capacity.js'
 import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import { DROPPED_EARLY } from '../operating/job-address.js'
+import { needLevelOfSteps } from '../output/step-limits.js'
 import { checkForm, type JobBatch, topicsIn } from './job-batch.js'
 import { findDuplicates, type KnownJobs, type NewJob } from './job-duplicates.js'
 import { fitsInto, type JobReplacer } from './job-replacer.js'
@@ -142,6 +144,7 @@ export class JobEnqueuer {
       if (each.jobs === null) continue
       checkForm(each, nowMs)
       for (const own of topicsIn(each)) needLevelOfTraits(this.#context, own, nowMs)
+      if (each.jobs.steps) needLevelOfSteps(this.#context)
       const { group } = each.jobs
       const topic = publishedTopicOf(each.batch, each.topic)
       if (!jobRulesOf(group).ownsMessages) this.#checkGroup(group, topic, nowMs)
@@ -469,6 +472,9 @@ export class JobEnqueuer {
           if (!adding.debounced.has(baseOffset + n))
             adding.due.push(baseOffset + n, baseOffset + n + 1, dueMsAt(given, i, nowMs))
       if (imported.isExclusive) adding.records.push(...this.#keepLocks(baseOffset, batch))
+      // The records are views of a frame, and the newest chunks stay in memory.
+      const steps = imported.steps?.map((step) => new Uint8Array(step))
+      if (steps?.length) changes.outputs.append(changes.get(baseOffset)!, NO_WRITER, steps, true)
       if (imported.checkpoint) {
         const saved = { offset: baseOffset, value: imported.checkpoint, code: null, error: null }
         changes.results.add(changes.get(baseOffset)!, saved, 'checkpoint')

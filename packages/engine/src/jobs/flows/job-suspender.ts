@@ -8,6 +8,7 @@ import type { ControlRecord } from '../../state/control-record.js'
 import { isOpen } from '../../state/jobs/job.js'
 import { NO_WRITER } from '../../state/jobs/job-outputs.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import type { Exclusion } from '../../state/jobs/job-suspensions.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { extraBytesOfJob } from '../../state/jobs/job-usage.js'
 import { hashOfMessageKey } from '../../state/jobs/message-keys.js'
@@ -105,12 +106,20 @@ export class JobSuspender {
   }
 
   /**
-   * Lets a dead job that was once suspended run again from its start. The job must forget the children of that
-   * suspension, and needs a new message. A suspension without children does both: it replaces the list of children with
-   * an empty one, and so has nothing to wait for. The records must be appended at once.
+   * Lets a dead job that was once suspended run again from its start, or from a step. The job must forget the children
+   * of the discarded progress, and needs a new message. A suspension for the other children does both: it replaces the
+   * list of children, and they have ended. The records must be appended at once.
+   * @param keptIds  the children that the job still needs
+   * @param keepsLocks  whether it stays exclusive, if it was
    */
-  restart(rowId: number): ControlRecord[] {
-    return this.#suspend(rowId, { after: [], borrowed: [], onChildFailure: null, checkpoint: null }, new Map())
+  restart(rowId: number, keptIds: readonly string[], keepsLocks: boolean): ControlRecord[] {
+    const { jobs } = this.#context
+    const { wait } = jobs.get(rowId)!
+    const [own, foreign] = [wait!.after, wait!.borrowed].map((some) => new Set(some?.map((child) => jobs.idOf(child))))
+    const after = [...new Set(keptIds)].filter((id) => own!.has(id) && jobs.withId(id) !== undefined)
+    const borrowed = after.flatMap((id, i) => (foreign!.has(id) ? i : []))
+    const locks = keepsLocks ? jobs.stored.suspensions.exclusions.get(rowId) : undefined
+    return this.#suspend(rowId, { after, borrowed, onChildFailure: null, checkpoint: null }, new Map(), locks)
   }
 
   /** Keeps the run that ends now for the job's history, if disk and memory have capacity. */
@@ -200,7 +209,7 @@ export class JobSuspender {
   }
 
   /** Changes the leader's table of jobs, and returns the records that make the same change on every broker. */
-  #suspend(rowId: number, terms: SuspensionTerms, added: CheckedJobs, keptLocks?: Locks): ControlRecord[] {
+  #suspend(rowId: number, terms: SuspensionTerms, added: CheckedJobs, keptLocks?: Locks | Exclusion): ControlRecord[] {
     const { jobs, queue, delivery } = this.#context
     const job = jobs.get(rowId)!
     const { offset, attributes } = job
@@ -268,10 +277,12 @@ export class JobSuspender {
   }
 
   /** Replaces the locks that the job has kept so far. @returns the new ones as the log stores them; undefined: none */
-  #keepLocks(job: JobRow, locks: Locks | undefined, suspendedAt: number) {
+  #keepLocks(job: JobRow, locks: Locks | Exclusion | undefined, suspendedAt: number) {
     const { exclusive } = this.#context.jobs
     exclusive.delete(job.rowId)
-    const exclusion = locks && exclusive.keep(job, suspendedAt, locks.orderName)
+    const isStored = locks !== undefined && 'since' in locks
+    if (isStored) exclusive.add(job, locks)
+    const exclusion = isStored ? locks : locks && exclusive.keep(job, suspendedAt, locks.orderName)
     exclusive.handleSuspended(job.rowId)
     return exclusion
   }

@@ -1,4 +1,4 @@
-import { GomqError, isJobEnd, type JobState, stateWord } from '@gomq/protocol'
+import { GomqError, isJobEnd, type JobState, refuse, stateWord } from '@gomq/protocol'
 import { checkChangesJob, mayChangeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
@@ -6,6 +6,7 @@ import type { EngineContext } from '../../context/engine-context.js'
 import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { hasDiedOfChild, type Job, type JobAttributes } from '../../state/jobs/job.js'
+import { NO_WRITER } from '../../state/jobs/job-outputs.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/job-transition.js'
 import { endingDescendants, flowEnding } from '../flows/flow-ending.js'
@@ -13,12 +14,14 @@ import { withAncestorsFirst } from '../flows/flow-order.js'
 import type { FlowRetries } from '../flows/flow-retries.js'
 import type { JobSuspender } from '../flows/job-suspender.js'
 import type { JobSweeper, JobSweepParts } from '../maintenance/job-sweeper.js'
+import type { OutputReads } from '../output/output-reads.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { JobEffect } from './job-effect.js'
 import type { ChangedJobs, JobFilter } from './job-filter.js'
 import type { JobQueries, SelectedJobs } from './job-queries.js'
 import { ADVICE, noLongerKept } from './job-refusals.js'
+import { findCut, type StepCut, WHOLE_CUT } from './step-cut.js'
 
 /** A change of all jobs of a filter. Without `states` it is for all that the action fits. */
 export interface BulkChange extends JobFilter {
@@ -30,6 +33,14 @@ export interface BulkChange extends JobFilter {
 /** Gets the outcome of a change when that has committed. */
 export type ChangeReply = Reply<ChangedJobs | GomqError>
 
+/** From where a retried job runs. By default it goes on from its checkpoint, behind its stored steps. */
+export interface RetryStart {
+  /** It loses its checkpoint and all its named steps. */
+  readonly clearsCheckpoint?: boolean | null | undefined
+  /** It loses the step of this name, and what it has stored since the step before. */
+  readonly fromStep?: string | null | undefined
+}
+
 /** The parts with which {@link JobCommands} works. */
 export interface JobCommandParts extends JobSweepParts {
   readonly queries: JobQueries
@@ -38,10 +49,11 @@ export interface JobCommandParts extends JobSweepParts {
   readonly retries: FlowRetries
   /** @internal */
   readonly suspender: JobSuspender
+  readonly outputReads: OutputReads
 }
 
 /** What one step of a command changes. */
-interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'effect'> {
+interface Step extends SelectedJobs, Pick<RetryStart, 'fromStep'>, Pick<BulkChange, 'action' | 'effect'> {
   readonly principal: Principal
   /** The group that the request is for; undefined: all queues. */
   readonly group: string | undefined
@@ -51,8 +63,8 @@ interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'effect'> {
   readonly states?: readonly JobState[]
   /** Whether the one job is removed with its descendants. */
   readonly withChildren?: boolean
-  /** Whether a retried job loses its checkpoint. */
-  readonly clearsCheckpoint?: boolean
+  /** What the one retried job loses; undefined: nothing. */
+  readonly cut?: StepCut | undefined
 }
 
 /** What the rows do not tell. */
@@ -90,15 +102,21 @@ export class JobCommands {
     this.#parts = parts
   }
 
-  /** Retries a dead job and its dead children, with all attempts. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
+  /**
+   * Retries a dead job and its dead children, with all attempts.
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT
+   */
   retry(
     principal: Principal,
     address: JobAddress,
     reply: ChangeReply,
-    clearsCheckpoint = false,
+    { clearsCheckpoint, fromStep }: RetryStart = {},
     effect?: JobEffect,
   ): void {
-    this.#changeOne(principal, 'retry', address, reply, { clearsCheckpoint, effect })
+    if (clearsCheckpoint && fromStep != null)
+      refuse('a retry starts either from the beginning or from a step; give one')
+    const cut = clearsCheckpoint ? WHOLE_CUT : undefined
+    this.#changeOne(principal, 'retry', address, reply, { cut, fromStep, effect })
   }
 
   /** Ends the wait of a delayed or retrying job. It has its place before any job that follows the answer. */
@@ -194,7 +212,7 @@ export class JobCommands {
     action: Step['action'],
     address: JobAddress,
     reply: ChangeReply,
-    more?: Pick<Step, 'withChildren' | 'clearsCheckpoint' | 'effect'>,
+    more?: Pick<Step, 'withChildren' | 'cut' | 'fromStep' | 'effect'>,
   ): void {
     const { jobs } = this.#context
     const { rowId, attributes } = findJob(jobs, principal, address)
@@ -212,10 +230,27 @@ export class JobCommands {
   #change(step: Step, reply: ChangeReply): void {
     const found = this.#rowsOf(step)
     if (step.action === 'remove' && !step.effect?.isDry) return this.#removeWhenBack(step, found, reply)
+    const [first] = found
+    if (step.fromStep != null && first?.state === 'dead') return this.#retryFromStep(step, first, reply)
+    this.#whenPrepared(step, found, reply, (expired) => this.#apply(step, expired, reply))
+  }
+
+  #whenPrepared(step: Step, found: JobRow[], reply: ChangeReply, then: (expired: ReadonlySet<number>) => void): void {
     this.#parts.retries.prepare(step.action === 'retry' ? found : [], (expired) => {
       if (expired instanceof GomqError) return reply(expired)
-      this.#parts.waits.whenAllReady(step.groups, () => this.#apply(step, expired, reply))
+      this.#parts.waits.whenAllReady(step.groups, () => then(expired))
     })
+  }
+
+  #retryFromStep(step: Step, dead: JobRow, reply: ChangeReply): void {
+    findCut(this.#parts.outputReads, dead.rowId, step.fromStep!, (cut) =>
+      this.#whenPrepared(step, [dead], reply, (expired) => {
+        // Each death has its own letter. After another one, the job may have other steps.
+        if (this.#context.jobs.get(dead.rowId)?.detail !== dead.detail) this.#change(step, reply)
+        else if (cut instanceof GomqError) reply(cut)
+        else this.#apply({ ...step, cut }, expired, reply)
+      }),
+    )
   }
 
   /** Only its worker knows whether it has started a job that it has fetched. It soon says so, or releases the job. */
@@ -253,6 +288,8 @@ export class JobCommands {
     const facts = { isHeld, expired, ending: dryRun ?? new Map<number, number>(), isNamed: !states }
     const chosen = states ? this.#chooseAll(step, states, facts) : this.#chooseOne(step, facts)
     if (chosen instanceof GomqError) return reply(chosen)
+    // The job has died only since the request came.
+    if (step.fromStep != null && step.cut === undefined) return this.#change(step, reply)
     if (action === 'retry' && !chosen.some((job) => restarts(step, job)))
       return this.#retry(step, chosen, expired, reply)
     const locked = action === 'retry' ? this.#parts.retries.lockRefusalOf(principal, chosen[0]!) : undefined
@@ -267,7 +304,7 @@ export class JobCommands {
     const flow = flowEnding(jobs, descendants, true, reply.by)
     if (action === 'remove') this.#remove(chosen, facts, [...flow, ...recordsOf(reply, result)], reply.by)
     else if (action === 'cancel') this.#cancel(chosen, recordsOf(reply, result), reply.by)
-    else if (action === 'retry') this.#restart(chosen[0]!, recordsOf(reply, result))
+    else if (action === 'retry') this.#restart(chosen[0]!, step.cut!, recordsOf(reply, result))
     else this.#hurry(chosen, recordsOf(reply, result))
     this.#parts.groups.flush()
     if (flow.length > 0) return this.#parts.sweep.whenSwept(() => reply(result))
@@ -281,7 +318,7 @@ export class JobCommands {
   #retry(step: Step, chosen: readonly JobRow[], expired: ReadonlySet<number>, reply: ChangeReply): void {
     const { retries, cancelling, groups, sweep } = this.#parts
     const { queue } = this.#context
-    const { principal, group, states, effect, next } = step
+    const { principal, group, states, effect, next, cut } = step
     const plan = retries.plan(principal, chosen, expired)
     if (!states && plan.refused.length > 0) return reply(plan.refused[0]!.error())
     for (const { job, reason } of plan.refused) effect?.count(job, 'kept', reason)
@@ -290,12 +327,13 @@ export class JobCommands {
     const own = states ? retried.filter(({ attributes }) => attributes.group === (group ?? attributes.group)) : chosen
     const answer = () => reply({ count: own.length, next })
     if (effect?.isDry || retried.length === 0) return queue.whenCommitted(answer)
-    const cleared = step.clearsCheckpoint ? this.#startingOver(chosen[0]!) : undefined
     retries.run(retried, (last) => {
-      const isCleared = cleared !== undefined && last.some(({ rowId }) => rowId === cleared.record.rowId)
-      cancelling.flush([...(isCleared ? [cleared.record] : []), ...recordsOf(reply, { count: own.length, next })])
+      const job = chosen[0]!
+      const cleared = cut && last.some(({ rowId }) => rowId === job.rowId) ? this.#cutProgress(job, cut) : []
+      const handleCleared = cleared.length > 0 ? this.#withholdUntilCleared(job) : undefined
+      cancelling.flush([...cleared, ...recordsOf(reply, { count: own.length, next })])
       groups.flush()
-      if (cleared !== undefined) queue.whenCommitted(cleared.handleCommitted)
+      if (handleCleared !== undefined) queue.whenCommitted(handleCleared)
       // A parent that has no child left to wait for is queued before the answer.
       if (last.some(hasDiedOfChild)) sweep.whenSwept(answer)
       else queue.whenCommitted(answer)
@@ -388,25 +426,34 @@ export class JobCommands {
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, due?.handleCommitted)
   }
 
-  /** Removes a job's checkpoint, if it has one. Reads add it until the commit, so no worker gets the job before. */
-  #startingOver({ rowId, offset, attributes }: JobRow) {
-    if (!this.#context.state.jobs.checkpoints.byRowId.has(rowId)) return undefined
+  /** Discards the job's steps behind the cut, with the next atomic unit. @returns what clears a checkpoint there */
+  #cutProgress(job: JobRow, { from, rewritten }: StepCut): ControlRecord[] {
+    const { jobs, state } = this.#context
+    const { rowId, offset } = job
+    if (jobs.outputs.of(rowId)?.steps !== undefined) jobs.outputs.cut(job, from)
+    if (rewritten.length > 0) jobs.outputs.append(job, NO_WRITER, rewritten, true)
+    const isCleared = (state.jobs.checkpoints.byRowId.get(rowId) ?? -1) >= from
+    return isCleared ? [{ kind: 'jobCheckpoint', rowId, offset, at: null }] : []
+  }
+
+  /** Reads add the checkpoint until the commit, so no worker gets the job before. @returns what to call then */
+  #withholdUntilCleared({ rowId, offset, attributes }: JobRow): () => void {
     const release = this.#parts.waits.withhold(attributes.group, [rowId], false)
-    const handleCommitted = () => {
+    return () => {
       this.#parts.groups.of(attributes.group).handleUpdated(offset, { priority: false, value: true })
       release()
     }
-    return { record: { kind: 'jobCheckpoint', rowId, offset, at: null } as const, handleCommitted }
   }
 
   /** The children of a suspension belong to the progress that is discarded. The job gets a new message. */
-  #restart({ rowId, offset, attributes }: JobRow, records: readonly ControlRecord[]): void {
+  #restart(job: JobRow, cut: StepCut, records: readonly ControlRecord[]): void {
+    const { rowId, offset, attributes } = job
     const { groups, suspender, cancelling } = this.#parts
     groups.flush()
     this.#context.jobPort.cancelCopies(attributes.group, [offset])
-    const restarted = suspender.restart(rowId)
+    const restarted = suspender.restart(rowId, cut.children, cut !== WHOLE_CUT)
     groups.of(attributes.group).discard([offset])
-    cancelling.flush([...restarted, { kind: 'jobCheckpoint', rowId, offset, at: null }, ...records])
+    cancelling.flush([...restarted, ...this.#cutProgress(job, cut), ...records])
   }
 
   #cancel(chosen: readonly JobRow[], records: readonly ControlRecord[], by?: string): void {
@@ -440,6 +487,6 @@ function unsureRemoval(count: number, hasMore: boolean): GomqError {
   )
 }
 
-function restarts({ clearsCheckpoint }: Step, { wait }: Job): boolean {
-  return clearsCheckpoint === true && wait?.suspendedAt !== undefined
+function restarts({ cut }: Step, { wait }: Job): boolean {
+  return cut !== undefined && wait?.suspendedAt !== undefined
 }

@@ -119,10 +119,10 @@ export class QueueRequests {
       case 'retry':
       case 'runNow':
       case 'remove':
-        if (id !== null && action === 'retry')
-          return once((reply) => commands.retry(principal, address, reply, packet.clearsCheckpoint === true))
+        if (id !== null && action === 'retry') return once((reply) => commands.retry(principal, address, reply, packet))
+        if (id !== null && action === 'runNow') return once((reply) => commands.runNow(principal, address, reply))
         if (id !== null)
-          return once((reply) => commands[action](principal, address, reply, packet.withChildren === true))
+          return once((reply) => commands.remove(principal, address, reply, packet.withChildren === true))
         return once((reply) => commands.changeAll(principal, group, { ...selectionOf(packet), action }, reply))
       default:
         return once((reply) => this.#change(principal, packet, nowMs, reply))

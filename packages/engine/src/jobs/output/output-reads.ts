@@ -1,13 +1,17 @@
 import {
   countedBytesOf,
+  decodeStep,
+  encodeStep,
   FEATURE_LEVEL_STEPS,
   GomqError,
   type JobreqPacket,
   type ListedJob,
   OUTPUT_CHUNKS_MAX,
+  OUTPUT_START,
   type OutputPage,
   offsetOfCursor,
 } from '@gomq/protocol'
+import { mayWorkIn } from '../../access/group-access.js'
 import { checkSeesJob, refusalToSeeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../context/engine-context.js'
@@ -102,9 +106,10 @@ export class OutputReads {
     const job = findJob(jobs, principal, request)
     checkSeesJob(principal, job.attributes)
     if (state.isErased(job)) throw noLongerKept()
-    this.#load(
-      state.jobs.outputs.after(job.rowId, offsetOfCursor(request.seen), OUTPUT_CHUNKS_MAX, READ_BYTES_MAX, true),
-      then,
+    const group = state.groups.get(job.attributes.group)
+    const isWorker = group !== undefined && mayWorkIn(principal, group)
+    this.#loadSteps(job.rowId, offsetOfCursor(request.seen), (page) =>
+      then(isWorker || page instanceof GomqError ? page : { ...page, chunks: page.chunks.map(withoutChildResults) }),
     )
   }
 
@@ -114,6 +119,26 @@ export class OutputReads {
    */
   checkLevelOfSteps(): void {
     if (!allowsFeatureLevel(this.#context, FEATURE_LEVEL_STEPS)) needLevelOfSteps(this.#context)
+  }
+
+  /**
+   * Reads all committed steps of a job for the broker's own use. The caller must check that they are the same after it.
+   * @param keep  gets each record, which is a view of a larger read
+   */
+  collectSteps<T>(
+    rowId: number,
+    keep: (record: Uint8Array, offset: number) => T,
+    then: (kept: T[] | GomqError) => void,
+  ): void {
+    const kept: T[] = []
+    const readAfter = (last: number): void =>
+      this.#loadSteps(rowId, last, (page) => {
+        if (page instanceof GomqError) return then(page)
+        if (page.isReset || page.chunks.length === 0) return then(kept)
+        kept.push(...page.chunks.map((record, i) => keep(record, page.offsets[i]!)))
+        readAfter(page.offsets.at(-1)!)
+      })
+    readAfter(OUTPUT_START)
   }
 
   /** Ends an open request without an answer, unless its page is being read. */
@@ -138,6 +163,10 @@ export class OutputReads {
     return true
   }
 
+  #loadSteps(rowId: number, last: number, then: (page: OutputPage | GomqError) => void): void {
+    this.#load(this.#context.state.jobs.outputs.after(rowId, last, OUTPUT_CHUNKS_MAX, READ_BYTES_MAX, true), then)
+  }
+
   /** The page ends before the first chunk that was not read. */
   #load({ isReset, offsets }: Omit<OutputPage, 'chunks'>, then: (page: OutputPage | GomqError) => void): void {
     const { jobs, state } = this.#context
@@ -156,6 +185,12 @@ export class OutputReads {
       answer(whileFound(offsets, (offset) => decodedAt(offset, find, ({ value }) => value)))
     })
   }
+}
+
+/** An imported call has the results of its children. Only a worker of the job could read those. */
+function withoutChildResults(record: Uint8Array): Uint8Array {
+  const step = decodeStep(record)
+  return step.kind === 'call' && step.results.length > 0 ? encodeStep({ ...step, results: [] }) : record
 }
 
 function whileFound(offsets: readonly number[], chunkAt: (offset: number) => Uint8Array | undefined): Uint8Array[] {

@@ -1,4 +1,11 @@
-import { FEATURE_LEVEL_STEPS, GomqError, JOB_STEP_RESULTS_BYTES_MAX, JOB_STEPS_MAX } from '@gomq/protocol'
+import {
+  decodeStep,
+  FEATURE_LEVEL_STEPS,
+  GomqError,
+  JOB_STEP_RESULTS_BYTES_MAX,
+  JOB_STEPS_MAX,
+  refuse,
+} from '@gomq/protocol'
 import type { EngineContext } from '../../context/engine-context.js'
 import { needFeatureLevel } from '../../context/feature-gate.js'
 
@@ -22,4 +29,13 @@ export function admitSteps(context: EngineContext, rowId: number, count: number,
 /** @throws GomqError UNSUPPORTED_FEATURE */
 export function needLevelOfSteps(context: EngineContext): void {
   needFeatureLevel(context, FEATURE_LEVEL_STEPS, 'a named step', context.delivery.nowMs)
+}
+
+/** Each later run of the job decodes the record. @throws GomqError INVALID_ARGUMENT */
+export function checkStepRecord(record: Uint8Array): void {
+  try {
+    decodeStep(record)
+  } catch (error) {
+    refuse(`the record of a step is malformed: ${GomqError.from(error).message}`)
+  }
 }

@@ -24,27 +24,31 @@ import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { JobPort, TakenChanges } from '../../job-table/job-port.js'
 import { checkpointBatch } from '../../job-table/job-results.js'
+import { COPIED_STEPS_BYTES_MAX } from '../../limits.js'
 import { headerOf, storedRecord } from '../../records/stored-record.js'
 import { isOpen, type Job } from '../../state/jobs/job.js'
+import { NO_WRITER } from '../../state/jobs/job-outputs.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { JobEnqueuer } from '../adding/job-enqueuer.js'
 import { newJobId } from '../adding/job-id.js'
 import type { JobCapacity } from '../capacity/job-capacity.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { RecordReads } from '../operating/record-reads.js'
+import type { OutputReads } from '../output/output-reads.js'
 import { findUnlinkedCopies } from './unlinked-copies.js'
 
 const QOS = 1
 
 const RETRY = 'a retry of the original'
 
-/** A new job with the content and the checkpoint of another. */
+/** A new job with the content, the checkpoint and the named steps of another. */
 export interface Copy {
   /** Undefined: a random one. */
   readonly id?: string
   readonly topic: string
   readonly record: DecodedRecord
   readonly timestampMs: number
+  readonly steps?: readonly Uint8Array[] | undefined
 }
 
 /** Copies jobs to other queues, in one atomic unit with the end of the originals. */
@@ -55,6 +59,7 @@ export class JobCopies {
   readonly #capacity: JobCapacity
   readonly #reads: RecordReads
   readonly #cancelling: JobCancelling
+  readonly #outputReads: OutputReads
 
   constructor(
     context: EngineContext,
@@ -63,7 +68,9 @@ export class JobCopies {
     capacity: JobCapacity,
     reads: RecordReads,
     cancelling: JobCancelling,
+    outputReads: OutputReads,
   ) {
+    this.#outputReads = outputReads
     this.#reads = reads
     this.#cancelling = cancelling
     this.#context = context
@@ -78,6 +85,7 @@ export class JobCopies {
     const target = this.#targetOf(group)
     if (target === undefined || this.#groups.of(target).topics === undefined) return undefined
     const [originals, copies]: [Job[], Copy[]] = [[], []]
+    const withSteps: [Job, Copy][] = []
     for (const { batch, index } of dead) {
       const job = jobs.ofMessage(group, baseOffsetOf(batch) + index)
       if (job?.state !== 'dead' || isExpired(batch, delivery.nowMs)) continue
@@ -86,19 +94,33 @@ export class JobCopies {
         options.outbox.jobNotCopied?.(group, jobs.idOf(job.rowId)!)
         continue
       }
-      originals.push(job)
-      copies.push(this.#copyFor(target, job, storedRecord(batch, index), baseTimestampMsOf(batch)))
+      const copy = this.#copyFor(target, job, storedRecord(batch, index), baseTimestampMsOf(batch))
+      if (jobs.outputs.of(job.rowId)?.steps?.count) withSteps.push([job, copy])
+      else {
+        originals.push(job)
+        copies.push(copy)
+      }
     }
     const hasCapacity = this.#book(target, copies.length)
     const added = this.add(copies, offset)
     const handleCommitted = () => {
       added.handleCommitted()
+      this.#copyWithSteps(withSteps.values())
       if (hasCapacity) return
       this.#groups.of(group).whenReady(() => {
         for (const { rowId } of originals) this.discard(rowId)
       })
     }
     return { ...added, handleCommitted }
+  }
+
+  /** Reads the records of a job's steps for a copy. @param then  gets LIMIT_EXCEEDED if they are too large for one */
+  readSteps(rowId: number, then: (steps: Uint8Array[] | GomqError) => void): void {
+    const { jobs } = this.#context
+    if ((jobs.outputs.of(rowId)?.steps?.bytes ?? 0) <= COPIED_STEPS_BYTES_MAX)
+      return this.#outputReads.collectSteps(rowId, (record) => new Uint8Array(record), then)
+    const why = `the steps of the job ${jobs.idOf(rowId)} have more than ${COPIED_STEPS_BYTES_MAX} bytes`
+    then(new GomqError('LIMIT_EXCEEDED', `${why}, so it cannot be moved; run it in its queue, or remove it`))
   }
 
   /** The copy that a job got when it died; undefined: there is none, or it is forgotten. */
@@ -173,11 +195,38 @@ export class JobCopies {
         const handleCommitted = () => this.#groups.of(group).handleUpdated(rowId, { priority: false, value: true })
         return { batch, topic: topicOf(batch), record, handleCommitted }
       })
+    for (const [i, { steps }] of copies.entries())
+      if (steps?.length) jobs.outputs.append(jobs.get(offset + i)!, NO_WRITER, steps, true)
     const batches = [...added, ...checkpoints]
     const handleCommitted = () => {
       for (const each of batches) each.handleCommitted()
     }
     return { batches, records: batches.map(({ record }) => record), handleCommitted }
+  }
+
+  /**
+   * Steps must be read first, so these copies follow the deaths, one at a time. A job that gets no copy stays dead in
+   * its own queue, with its steps.
+   */
+  #copyWithSteps(left: Iterator<[Job, Copy]>): void {
+    const { jobs, state, queue, reserve, options } = this.#context
+    const next = left.next()
+    if (next.done) return
+    const [{ rowId, detail, attributes }, copy] = next.value
+    this.readSteps(rowId, (steps) => {
+      const [job, target] = [jobs.get(rowId), laneOf(copy.topic)]
+      if (job?.state === 'dead' && job.detail === detail && !state.isErased(job)) {
+        const isOpenToCopy = this.#groups.of(target).topics !== undefined && reserve.diskFullError === undefined
+        if (steps instanceof GomqError || !isOpenToCopy || !this.#book(target, 1))
+          options.outbox.jobNotCopied?.(attributes.group, jobs.idOf(rowId)!)
+        else {
+          this.#groups.flush()
+          const { batches, records, handleCommitted } = this.add([{ ...copy, steps }], queue.logEndOffset)
+          this.#groups.write(batches, records, handleCommitted)
+        }
+      }
+      queue.whenCommitted(() => this.#copyWithSteps(left))
+    })
   }
 
   /** The rows end at once. That keeps the messages from running, even if their group learns of it later. */

@@ -8,7 +8,9 @@ import {
   jobTopicOf,
   jobTraitsOf,
   laneOf,
+  neededChildrenOf,
   redrivePolicyOf,
+  stepsIn,
 } from '@gomq/protocol'
 import { noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
@@ -73,24 +75,29 @@ export class JobMoves {
   #choose(request: MoveRequest, then: Answer, retried: ReadonlySet<number> = new Set()): void {
     const { jobs, state } = this.#context
     const { principal, group, countMax } = request
-    const valueAt = ({ offset }: JobRow) => state.jobs.updates.sources.get(offset)
+    const stepsOf = ({ rowId }: JobRow) => state.jobs.outputs.of(rowId)?.steps
+    const versionOf = (job: JobRow) => `${state.jobs.updates.sources.get(job.offset)} ${stepsOf(job)?.last}`
     this.#parts.waits.whenSure(group, true, () => {
       const rowIds = (['queued', 'retrying'] as const).flatMap((each) =>
         jobs.states.oldest(group, each, JOBS_CHANGED_AT_ONCE),
       )
-      const chosen = rowIds
+      const free = rowIds
         .sort((a, b) => a - b)
         .flatMap((rowId) => this.#ifFree(rowId) ?? [])
         .slice(0, countMax)
-      if (chosen.length === 0) return then(0)
-      const values = chosen.map(valueAt)
-      this.#reports.describe(principal, chosen, (described) => {
+      if (free.length === 0) return then(0)
+      // A job with steps moves alone, because these may fill the atomic unit.
+      const withSteps = free.findIndex((job) => stepsOf(job)?.count)
+      const chosen = withSteps < 0 ? free : free.slice(0, Math.max(1, withSteps))
+      const versions = chosen.map(versionOf)
+      this.#read(principal, chosen, (described, steps) => {
         if (described instanceof GomqError) return then(described)
         const possible: Move[] = []
         try {
           for (const [i, each] of described.entries()) {
             const job = this.#ifFree(chosen[i]!.rowId)
-            if (job && valueAt(job) === values[i]) possible.push(this.#moveOf(request, job, each))
+            if (job && versionOf(job) === versions[i])
+              possible.push(this.#moveOf(request, job, each, i === 0 ? steps : []))
           }
         } catch (error) {
           if (!(error instanceof GomqError)) throw error
@@ -122,6 +129,18 @@ export class JobMoves {
     })
   }
 
+  /** @param then  gets the jobs, and the steps of the first */
+  #read(
+    principal: Principal,
+    chosen: readonly JobRow[],
+    then: (described: readonly DescribedJob[] | GomqError, steps: Uint8Array[] | GomqError) => void,
+  ): void {
+    const { rowId } = chosen[0]!
+    this.#reports.describe(principal, chosen, (described) =>
+      this.#parts.copies.readSteps(rowId, (steps) => then(described, steps)),
+    )
+  }
+
   #ifFree(rowId: number): JobRow | undefined {
     const { jobs } = this.#context
     const job = jobs.isPending(rowId) ? undefined : jobs.get(rowId)
@@ -129,7 +148,12 @@ export class JobMoves {
     return this.#parts.groups.of(job.attributes.group).holderOf(job.offset).mayBeInWork ? undefined : job
   }
 
-  #moveOf({ principal, route }: MoveRequest, job: JobRow, { message }: DescribedJob): Move {
+  #moveOf(
+    { principal, route }: MoveRequest,
+    job: JobRow,
+    { message }: DescribedJob,
+    steps: Uint8Array[] | GomqError,
+  ): Move {
     const { jobs, state, delivery } = this.#context
     if (message === null)
       throw new GomqError(
@@ -152,7 +176,22 @@ export class JobMoves {
     const usesOriginal = original !== undefined && !mayHaveExpired && !state.jobs.updates.sources.has(job.offset)
     const descendants = usesOriginal && original.state === 'dead' ? this.#descendantsOf(principal, original) : []
     const copy = { topic, record: { ...record, headers }, timestampMs: delivery.nowMs }
-    return { job, original, usesOriginal, descendants, ...copy }
+    return { job, original, usesOriginal, descendants, ...copy, steps: usesOriginal ? [] : this.#checked(job, steps) }
+  }
+
+  /** @throws GomqError  a new job could not go on behind these steps */
+  #checked({ rowId }: JobRow, steps: Uint8Array[] | GomqError): Uint8Array[] {
+    if (steps instanceof GomqError) throw steps
+    if (
+      stepsIn(steps)
+        .values()
+        .every((step) => neededChildrenOf(step).length === 0)
+    )
+      return steps
+    throw new GomqError(
+      'WRONG_JOB_STATE',
+      `the job ${this.#context.jobs.idOf(rowId)} cannot be moved, because a new job would lack the children of its calls; retry the original if that is kept, or else remove this job`,
+    )
   }
 
   /** @throws GomqError  the flow of the job cannot be retried */

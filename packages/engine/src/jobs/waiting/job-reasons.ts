@@ -39,6 +39,7 @@ export class JobReasons {
     if (shortage) return { reason: shortage, since: lastMs }
     if (dueMs > nowMs) {
       const wait = { reason: job.state === 'retrying' ? 'retry' : 'delay', since: lastMs, until: dueMs } as const
+      if (!isPublished && jobs.outputs.of(job.rowId)?.steps?.count) return { ...wait, isBetweenSteps: true }
       // Brokers before 0.7.0 have stored no count.
       return facts.isPostponed(job.offset)
         ? { ...wait, postponements: jobs.runs.of(job.rowId)?.postponements ?? 1 }

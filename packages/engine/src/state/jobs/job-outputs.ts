@@ -114,6 +114,10 @@ export class JobOutputs {
     return [...(this.#listOf(rowId, isSteps)?.blocksFrom(OUTPUT_START) ?? [])].flatMap(({ offsets }) => offsets)
   }
 
+  *rowIdsWithSteps(): Generator<number> {
+    for (const [rowId, { steps }] of this.#byRowId) if (steps?.count) yield rowId
+  }
+
   memoryBytesOf(rowId: number): number {
     const output = this.count === 0 ? undefined : this.#byRowId.get(rowId)
     if (output === undefined) return 0

@@ -215,7 +215,7 @@ test('no worker gets a job before the clearing of its checkpoint has committed',
   bench.pass(100)
   const { checkpoints } = bench.state.jobs
   bench.command(({ jobCommands }) => {
-    jobCommands.retry(OPERATOR, address, () => {}, true)
+    jobCommands.retry(OPERATOR, address, () => {}, { clearsCheckpoint: true })
     while (bench.wakes + bench.reads.length > 0) bench.wakes > 0 ? bench.wake() : bench.answerRead()
     expect(bench.highWatermark).toBeLessThan(bench.logEnd)
     expect([checkpoints.byRowId.size, bench.takeHanded(1).length]).toEqual([1, 0])

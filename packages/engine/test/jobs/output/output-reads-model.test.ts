@@ -8,7 +8,7 @@ import { OPERATOR, QUEUE } from '../../support/queue-bench.js'
 /** For so long a new leader waits for workers, and writes no dead letter. */
 const RETURN_MS = 2_000
 
-/** The engine beside the rule: valid is what this attempt has written, behind what its checkpoint covers. */
+/** The engine beside the rule: valid is what this attempt has written, behind its checkpoint or last step. */
 class World {
   readonly bench = new OutputBench({ groupReturnMs: RETURN_MS })
   /** The second has credit for two chunks, and the third asks for each page. */
@@ -18,6 +18,8 @@ class World {
   run = this.bench.start()
   valid: string[] = []
   saved: string[] = []
+  /** The named steps, each with the output before it. */
+  named: { readonly name: string; readonly output: string[] }[] = []
   /** The chunks without an answer, and how many steps of this attempt come before them. */
   unanswered: string[] = []
   sequence = 0
@@ -72,6 +74,24 @@ const STEPS: Record<string, (world: World, choice: number) => unknown> = {
     expect(world.bench.save(world.run, 'place')).toBe('stored')
     world.saved = [...world.valid]
   },
+  storeStep: (world) => {
+    world.flush()
+    const name = `step ${++world.written}`
+    expect(world.bench.storeSteps(world.run, world.sequence++, [name])).toBe('stored')
+    world.saved = [...world.valid]
+    world.named.push({ name, output: world.saved })
+  },
+  retryFromStep: (world, choice) => {
+    if (world.named.length === 0) return
+    world.next((bench, { member, handed }) => {
+      bench.settle(member, [handed], 'dead')
+      bench.pass(RETURN_MS)
+      const fromStep = world.named.splice(choice % world.named.length)[0]!.name
+      world.saved = world.named.at(-1)?.output ?? []
+      const address = { group: QUEUE, id: idOf(1), name: null }
+      bench.ask(({ jobCommands }, reply) => jobCommands.retry(OPERATOR, address, reply, { fromStep }))
+    })
+  },
   callAgain: (world) => {
     world.flush()
     expect(world.bench.write(world.run, world.sequence++, [])).toBe('stored')
@@ -89,8 +109,10 @@ const STEPS: Record<string, (world: World, choice: number) => unknown> = {
       bench.pass(RETURN_MS)
       if (choice % 3 === 0) return bench.update(1, { delay: 5 })
       const [address, startsOver] = [{ group: QUEUE, id: idOf(1), name: null }, choice % 3 === 1]
-      if (startsOver) world.saved = []
-      return bench.ask(({ jobCommands }, reply) => jobCommands.retry(OPERATOR, address, reply, startsOver))
+      if (startsOver) [world.saved, world.named] = [[], []]
+      return bench.ask(({ jobCommands }, reply) =>
+        jobCommands.retry(OPERATOR, address, reply, { clearsCheckpoint: startsOver }),
+      )
     }),
   writeLate: ({ bench, ended }, choice) => {
     const run = ended.at(-1)
@@ -109,9 +131,12 @@ const STEPS: Record<string, (world: World, choice: number) => unknown> = {
   read: ({ bench, readers }, choice) => bench.read(readers[choice % 3]!, choice >> 1),
 }
 
-const step = fc.tuple(fc.constantFrom(...Object.keys(STEPS), 'write', 'write', 'write', 'read', 'read'), fc.nat(11))
+const step = fc.tuple(
+  fc.constantFrom(...Object.keys(STEPS), 'write', 'write', 'write', 'storeStep', 'read', 'read'),
+  fc.nat(11),
+)
 
-test('each reader ends with exactly the valid output, and a removal frees all of it', async () => {
+test('each reader ends with exactly the valid output and steps, and a removal frees all of it', async () => {
   const ends = fc.constantFrom('done', 'dead', 'cancelled', 'completed')
   const property = fc.property(fc.array(step, { maxLength: 40, size: 'max' }), ends, (steps, end) => {
     const world = new World()
@@ -130,6 +155,10 @@ test('each reader ends with exactly the valid output, and a removal frees all of
       expect([last, reader.chunks]).toEqual([end === 'completed' ? 'done' : end, world.valid])
       expect(reader.resets).toBeLessThanOrEqual(world.discards)
     }
+    bench.clean()
+    const names = world.named.map(({ name }) => name)
+    const inLog = bench.stored(RESULTS_PREFIX + QUEUE).flatMap(({ text }) => /step \d+/.exec(text)?.[0] ?? [])
+    expect([bench.readSteps(), inLog]).toEqual([names, names])
     expect(bench.engine.commands.verify(bench.nowMs) ?? []).toEqual([])
     bench.change('remove', 1)
     bench.clean()

@@ -1,6 +1,7 @@
-import { groupOfQueue, queueOf } from '@gomq/protocol'
+import { encodeStep, GomqError, groupOfQueue, queueOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { idOf } from '../../support/job-bench.js'
+import { OutputBench, stepOf } from '../../support/output-bench.js'
 import { ALL_JOBS, OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 const TARGET = groupOfQueue('target')
@@ -48,6 +49,50 @@ test('a checkpoint follows its job into the dead-letter queue, and into the new 
   bench.ask<number>(({ jobMoves }, reply) => jobMoves.move(request, reply))
   bench.pass(1_000)
   expect(bench.takeHanded(1)).toMatchObject([{ checkpoint: 'row 7' }])
+})
+
+/** Lets a job with these steps die, in a queue with a redrive policy. */
+function deathAfter(steps: readonly Uint8Array[]) {
+  const bench = new OutputBench()
+  const policy = { deadLetterTargetArn: 'arn:aws:sqs:us-east-1:000000000000:target', maxReceiveCount: 1 }
+  bench.work(2, { settings: {}, messages: 0 }, TARGET)
+  const labels = { 'sqs:RedrivePolicy': JSON.stringify(policy) }
+  bench.command(({ groups }, nowMs) => groups.put(QUEUE, { labels }, undefined, nowMs))
+  const run = bench.start()
+  for (const [i, step] of steps.entries()) expect(bench.outcomeOf(run, bench.sendSteps(run, i, [step]))).toBe('stored')
+  bench.settle(run.member, [run.handed], 'dead')
+  bench.leave(run.member)
+  bench.pass(1_000)
+  const route = (originalId: string) => () => ({ queue: queueOf(QUEUE)!, headers: {}, originalId })
+  const request = { principal: OPERATOR, group: TARGET, countMax: 1, labelsAfter: () => ({}) }
+  const moveBack = (id = '') =>
+    bench.ask<number>(({ jobMoves }, reply) => jobMoves.move({ ...request, route: route(id) }, reply))
+  return { bench, moveBack }
+}
+
+test('steps follow their job into the dead-letter queue, and into the new job of a redrive', () => {
+  const { bench, moveBack } = deathAfter([stepOf('a'), stepOf('b')])
+  bench.change('remove', 1)
+  bench.clean()
+  bench.crash()
+  bench.pass(60_000)
+  expect(moveBack()).toEqual([1])
+  const { offset } = bench.start().handed
+  expect(bench.readSteps(bench.state.jobs.idOf(offset))).toEqual(['a', 'b'])
+})
+
+test('only the original can go on behind a call, so a redrive makes no new job of it', () => {
+  const { moveBack } = deathAfter([encodeStep({ name: 'pay', kind: 'call', startedMs: 1, children: [idOf(2)] })])
+  const [refusal] = moveBack()
+  expect(GomqError.from(refusal).message).toContain('would lack the children of its calls')
+  expect(moveBack(idOf(1))).toEqual([1])
+})
+
+test('a job whose steps are too large for a copy stays in its own queue', () => {
+  const results = [{ value: new Uint8Array(90_000), code: null, error: null }]
+  const steps = Array.from({ length: 100 }, (_, i) => encodeStep({ name: `${i}`, kind: 'step', startedMs: 1, results }))
+  const { bench, moveBack } = deathAfter(steps)
+  expect([bench.status(1), moveBack()]).toEqual([expect.stringContaining('dead'), [0]])
 })
 
 test('the retry of a job cancels no other job of its queue, even if their ids are serial numbers', () => {

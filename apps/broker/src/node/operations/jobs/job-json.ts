@@ -51,12 +51,21 @@ export function wholeJobJson(details: JobDetails, nowMs: number): JobInfo {
 export function withShortValues(job: JobInfo, lengthMax: number | undefined): JobInfo {
   if (lengthMax === undefined) return job
   const { value, encoding } = job
-  const result = job.result === null ? undefined : withShortValue({ value: job.result, encoding: 'json' }, lengthMax)
   return {
     ...job,
     ...(encoding !== undefined && value !== null && withShortValue({ value, encoding }, lengthMax)),
-    ...(result?.length !== undefined && { result: result.value, resultLength: result.length }),
+    ...shortResult(job.result, lengthMax),
   }
+}
+
+/** The fields for a result that is cut to `lengthMax` characters; none if it stays whole. */
+export function shortResult(
+  result: unknown,
+  lengthMax: number | undefined,
+): { result?: unknown; resultLength?: number } {
+  if (result === null || lengthMax === undefined) return {}
+  const { value, length } = withShortValue({ value: result, encoding: 'json' }, lengthMax)
+  return length === undefined ? {} : { result: value, resultLength: length }
 }
 
 function contentJson(batch: Uint8Array): Partial<JobInfo> {

@@ -205,9 +205,15 @@ export function queueHandlers(
       )
       return answer
     },
-    retryJob: async ({ clearCheckpoint, dryRun = false, ...choice }, caller) =>
+    retryJob: async ({ clearCheckpoint, fromStep, dryRun = false, ...choice }, caller) =>
       changeOne(broker, caller, dryRun, ({ jobCommands }, reply, effect) =>
-        jobCommands.retry(caller.requester, addressOf(choice), reply, clearCheckpoint, effect),
+        jobCommands.retry(
+          caller.requester,
+          addressOf(choice),
+          reply,
+          { clearsCheckpoint: clearCheckpoint, fromStep },
+          effect,
+        ),
       ),
     runJob: async (choice, caller) => {
       const { answer } = await storedChange(

@@ -1,17 +1,23 @@
 import type { StepInfo } from '@gomq/api'
-import { type OutputPage, type Step, stepsIn } from '@gomq/protocol'
+import { type OutputPage, type Step, shownResultOf, stepsIn } from '@gomq/protocol'
 import { packedJson } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
 import { addressOf } from './job-address.js'
+import { shortResult } from './job-json.js'
 
 /** The operations on the named steps of jobs. The engine checks who may read them. */
 export function stepHandlers(broker: Broker): Pick<Handlers, 'getJobSteps'> {
   return {
-    getJobSteps: async (choice, caller) => ({
-      steps: [...stepsIn(await readSteps(broker, choice, caller)).values()].map(stepJson),
-    }),
+    getJobSteps: async ({ skip = 0, limit, valueLength, ...choice }, caller) => {
+      const all = [...stepsIn(await readSteps(broker, choice, caller)).values()]
+      const steps = all
+        .slice(skip)
+        .slice(0, limit)
+        .map((step) => stepJson(step, valueLength))
+      return { steps, total: all.length }
+    },
   }
 }
 
@@ -36,16 +42,10 @@ export async function readSteps(
   }
 }
 
-function stepJson({ name, kind, startedMs, durationMs, results: [result], children, failure }: Step): StepInfo {
-  const { code = null, error = null } = failure ?? result ?? {}
-  return {
-    name,
-    kind,
-    startedAt: startedMs,
-    durationMs,
-    result: packedJson(result?.value ?? null),
-    error,
-    code,
-    children,
-  }
+function stepJson(step: Step, valueLength: number | undefined): StepInfo {
+  const { name, kind, startedMs: startedAt, durationMs } = step
+  const { value, error, code } = shownResultOf(step)
+  const result = packedJson(value)
+  const children = step.children.filter(Boolean)
+  return { name, kind, startedAt, durationMs, result, ...shortResult(result, valueLength), error, code, children }
 }

@@ -83,7 +83,8 @@ function storeStep(
 }
 
 function resumedJson(step: Step, stored: StoredSteps): AnswerOf<'resumeJobSteps'>['steps'][number] {
-  const { name, kind, children, failure } = step
+  const { name, kind, failure } = step
+  const children = step.children.filter(Boolean)
   const results = failure === null ? stored.resultsOf(step) : undefined
   if (results !== undefined) return { name, kind, results: results.map(resultJson), children, failure: null }
   const { code, message } = failure === null ? lostChild(name) : errorOfCall(name, failure)

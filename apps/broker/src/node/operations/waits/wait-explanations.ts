@@ -49,6 +49,9 @@ export function waitWords(
       text: `the end of a delay that a handler has asked for (postponed ${postponements === 1 ? 'once' : `${postponements} times`})`,
       advice: `Postponing uses no attempt, so it can go on for ever. Check what the handler waits for. To start that job now: gomqctl jobs run ${id}`,
     }
+  // Of several jobs, only the one with the longest wait is known to have steps.
+  if (wait.isBetweenSteps && (wait.count ?? 1) === 1)
+    return { text: 'the end of a sleep or delay between its steps', advice: `To go on now: gomqctl jobs run ${id}` }
   if (rate !== undefined) return budgetWords(owner, rate, used, set)
   if (wait.isIsolating)
     return {

@@ -15,8 +15,9 @@ import type {
   NewJobs,
   NewQueueJob,
   QueueInfo,
+  StepInfo,
 } from '@gomq/api'
-import type { JobEndOptions } from '../../jobs/job.js'
+import type { JobEndOptions, JobRetryOptions } from '../../jobs/job.js'
 import { withoutTemporal } from '../../options/temporal.js'
 import { type AdminCalls, type DryRunOptions, type Outcome, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
@@ -80,10 +81,15 @@ export class JobsAdmin {
     await this.#calls.call('completeJob', choiceOf(job), options)
   }
 
-  /** Retries a dead job and its dead children. With `clearCheckpoint` it starts from the beginning. */
+  /** The named steps that a job has stored, the oldest first. */
+  async steps(job: string | JobChoice, options?: CallOptions): Promise<readonly StepInfo[]> {
+    return (await this.#calls.call('getJobSteps', choiceOf(job), options)).steps
+  }
+
+  /** Retries a dead job and its dead children. `clearCheckpoint` or `fromStep` lets it start earlier. */
   retry<IsDry extends boolean = false>(
     job: string | JobChoice,
-    options?: { readonly clearCheckpoint?: boolean } & DryRunOptions<IsDry>,
+    options?: JobRetryOptions & DryRunOptions<IsDry>,
   ): Promise<Outcome<IsDry, { readonly isChanged: true }>> {
     return this.#calls.change('retryJob', choiceOf(job), options)
   }

@@ -301,7 +301,7 @@ test('an erasure finds the replaced values of a job whose delayed message has le
 })
 
 test.for(['key', 'offset'])(
-  'an erasure by %s leaves no chunk of any attempt, in the files or the archive',
+  'an erasure by %s leaves no chunk or step of any attempt, in the files or the archive',
   async (how) => {
     const { disk, start, keysWith } = scene()
     const broker = await start(disk)
@@ -311,14 +311,21 @@ test.for(['key', 'offset'])(
     for (const outcome of ['returned', 'done'] as const) {
       const { receipt } = (await broker.call('takeMessages', { queue: 'q', leaseMs: 600_000 })).items[0]!
       await broker.call('writeJobOutput', { id, receipt, sequence: 0, chunks: [`secret ${outcome}`, 'secret too'] })
+      if (outcome === 'done')
+        await broker.call('storeJobStep', { id, receipt, sequence: 2, name: 'load', result: 'secret result' })
       await broker.call('settleMessages', { items: [{ receipt, outcome }] })
       await broker.call('startScrub', {})
       await broker.pass(1000)
     }
-    expect([keysWith('secret returned').length, filesWith('secret done').length]).not.toContain(0)
+    expect([
+      keysWith('secret returned').length,
+      filesWith('secret done').length,
+      filesWith('secret result').length,
+    ]).not.toContain(0)
     const { offset } = await broker.call('getJob', { id })
     await broker.call('eraseMessages', { filter: 'q', ...(how === 'key' ? { key: 'ann' } : { offsets: [offset] }) })
-    await expect(broker.call('getJobChunks', { id })).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+    for (const read of ['getJobChunks', 'getJobSteps'] as const)
+      await expect(broker.call(read, { id })).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
     await broker.call('startScrub', {})
     await broker.pass(1000)
     expect([keysWith('secret'), filesWith('secret')]).toEqual([[], []])
