@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import json
 import sys
 import time
 import unittest
@@ -12,9 +13,12 @@ from decimal import Decimal
 from unittest import mock
 
 import gomq
+from gomq._messages import StoreStep
+from gomq._recorder import Recorder
 from gomq.testing import Child, capture, run
 
 flows = gomq.connect('http://127.0.0.1:1').queue('flows')
+ITEM = {'id': '', 'receipt': '', 'attempt': 1, 'maxAttempts': 1}
 DAY = timedelta(days=1)
 
 
@@ -80,7 +84,7 @@ class Results(unittest.TestCase):
     def test_a_step_beyond_the_limit_is_refused_before_it_runs_and_so_is_each_later_one(self):
         answer = Future()
         answer.set_result({'steps': [], 'stepsLeft': 1, 'result': 7, 'code': None})
-        job = gomq.Job(mock.Mock(ask=lambda *_: answer), 'q', {'id': '', 'receipt': '', 'attempt': 1, 'maxAttempts': 1})
+        job = gomq.Job(mock.Mock(ask=lambda *_: answer), 'q', ITEM)
         self.assertEqual(job.step('last', int), 7)
         for name in ('more', 'undo'):
             with self.assertRaisesRegex(gomq.GomqError, "'more' is refused"):
@@ -137,11 +141,16 @@ class Calls(unittest.TestCase):
 
         self.assertEqual((run(refund, around=around).outcome, ends), ('suspended', ['test']))
 
+    @mock.patch('gomq._step_runners._QUIET_SECONDS', 0.3)
     def test_the_calls_of_threads_make_one_suspension_after_their_steps(self):
         def handler(job):
             pool = ThreadPoolExecutor()
-            pool.submit(job.step, 'slow', time.sleep, 0.3)
-            return list(pool.map(lambda name: job.call(name, refuse.prepare()), 'abc'))
+            pool.submit(job.step, 'slow', time.sleep, 1)
+            return list(
+                pool.map(
+                    lambda name, wait: time.sleep(wait) or job.call(name, refuse.prepare()), 'abc', [0, 0.02, 0.04]
+                )
+            )
 
         first, *calls = run(handler).steps
         self.assertEqual((first, sorted(calls)), ('slow', ['a', 'b', 'c']))
@@ -168,6 +177,34 @@ class Async(unittest.TestCase):
                 group.create_task(job.sleep('wait', DAY))
 
         self.assertEqual(run(handler).steps, ['slow', 'wait'])
+
+    @unittest.skipIf(sys.version_info < (3, 11), 'it has no TaskGroup')
+    def test_the_failed_calls_of_a_task_group_fail_the_job_together(self):
+        async def handler(job):
+            async with asyncio.TaskGroup() as group:
+                for name in 'ab':
+                    group.create_task(job.call(name, refuse.prepare()))
+
+        asking = mock.patch.object(Recorder, 'ask', autospec=True, side_effect=Recorder.ask)
+        with asking as ask, self.assertRaisesRegex(Exception, 'TaskGroup'):
+            run(handler, steps=dict.fromkeys('ab', gomq.JobDeadError('no', 'JOB_DEAD')))
+        last = ask.call_args.args[-1]
+        self.assertEqual(last.fields['onChildFailure'], 'fail')
+        self.assertEqual({call['name'] for call in json.loads(last.steps)}, {'a', 'b'})
+
+    def test_a_step_that_is_cancelled_while_it_is_stored_does_not_run_again(self):
+        ready, stored, ran = Future(), Future(), []
+        ready.set_result({'steps': [], 'stepsLeft': 9})
+        parent = mock.Mock(ask=lambda _, request: stored if isinstance(request, StoreStep) else ready)
+        job = gomq.AsyncJob(parent, 'q', ITEM)
+
+        async def handler():
+            with self.assertRaises(asyncio.TimeoutError):
+                await asyncio.wait_for(job.step('pay', ran.append, 1), 0.05)
+            stored.set_result({'result': 7, 'code': None})
+            return await job.step('pay', ran.append, 2)
+
+        self.assertEqual((asyncio.run(handler()), ran), (7, [1]))
 
     def test_when_a_handler_raises_its_running_steps_end_and_no_other_begins(self):
         ran = []

@@ -68,16 +68,16 @@ test("nack uses an attempt, and its delay replaces the queue's", async () => {
 })
 
 test("the guide's replacement for a chord does not run the last step after a failed part", async () => {
-  expect(readPage('docs/guides/python.md')).toMatch(/^\|.*`chord`.*\| `task.using\(after=jobs\)`/m)
+  expect(readPage('docs/guides/python.md')).toMatch(/^\|.*`chord`.*\| `job.call\(name, children\)`/m)
   const { run } = await pythonScene(broker)
   const lines = await run(`import threading
 @queue.task(max_attempts=1)
 def read(page: int): return 2 // page
 @queue.task(takes_job=True)
-def last(job): print([child.result for child in job.results()])
+def last(job, pages): print(job.call('read', map(read.prepare, pages)))
 if __name__ == '__main__':
     threading.Thread(target=queue.work, daemon=True).start()
     for pages in ([1, 0], [1, 2]):
-        attempt(last.using(after=queue.add_all(map(read.prepare, pages))).enqueue().result)`)
+        attempt(last.enqueue(pages).result)`)
   expect(lines).toEqual([expect.stringMatching(/^JobDeadError/), '[2, 1]', 'None'])
 })
