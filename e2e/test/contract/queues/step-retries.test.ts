@@ -63,6 +63,7 @@ test('a discarded call calls a new child, and the calls before it keep their end
     const first = await job.call('first', children.prepare('first'), { exclusive: true })
     // The failure of the first of these is stored behind the second.
     const both = await Promise.all([call('optional').catch(() => 'without'), call('second')])
+    await job.step('tell', () => job.write(bad.size))
     return [first, ...both, await call('pay')]
   })
   const job = await parents.add(1, { key: 'ann' })
@@ -74,6 +75,7 @@ test('a discarded call calls a new child, and the calls before it keep their end
     ['first', 'without', 'second', 'pay'],
     ['second', 'pay'],
   ])
+  expect(await allOf(job.output())).toMatchObject([{ value: 0 }])
   expect(await children.counts()).toMatchObject({ dead: 2 })
 })
 

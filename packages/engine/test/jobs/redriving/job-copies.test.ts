@@ -51,8 +51,8 @@ test('a checkpoint follows its job into the dead-letter queue, and into the new 
   expect(bench.takeHanded(1)).toMatchObject([{ checkpoint: 'row 7' }])
 })
 
-/** Lets a job with these steps die, in a queue with a redrive policy. */
-function deathAfter(steps: readonly Uint8Array[]) {
+/** A running job with these steps, in a queue with a redrive policy. */
+function runWith(steps: readonly Uint8Array[]) {
   const bench = new OutputBench()
   const policy = { deadLetterTargetArn: 'arn:aws:sqs:us-east-1:000000000000:target', maxReceiveCount: 1 }
   bench.work(2, { settings: {}, messages: 0 }, TARGET)
@@ -60,6 +60,11 @@ function deathAfter(steps: readonly Uint8Array[]) {
   bench.command(({ groups }, nowMs) => groups.put(QUEUE, { labels }, undefined, nowMs))
   const run = bench.start()
   for (const [i, step] of steps.entries()) expect(bench.outcomeOf(run, bench.sendSteps(run, i, [step]))).toBe('stored')
+  return { bench, run }
+}
+
+function deathAfter(steps: readonly Uint8Array[]) {
+  const { bench, run } = runWith(steps)
   bench.settle(run.member, [run.handed], 'dead')
   bench.leave(run.member)
   bench.pass(1_000)
@@ -79,6 +84,27 @@ test('steps follow their job into the dead-letter queue, and into the new job of
   expect(moveBack()).toEqual([1])
   const { offset } = bench.start().handed
   expect(bench.readSteps(bench.state.jobs.idOf(offset))).toEqual(['a', 'b'])
+})
+
+test('a job that is retried while its steps are read gets no copy', () => {
+  const { bench } = runWith([stepOf('a')])
+  // A new leader has no step in memory.
+  bench.crash()
+  bench.pass(60_000)
+  const run = bench.start()
+  const isDead = () => bench.state.jobs.get(bench.state.jobs.rowIdOf(idOf(1))!)?.stage === 'dead'
+  bench.sendSettle(run.member, [run.handed], 'dead')
+  for (let turn = 0; turn < 20 && !isDead(); turn++) {
+    while (bench.reads.length > 0) bench.answerRead()
+    bench.wake()
+    bench.commit(bench.log.length)
+  }
+  expect([isDead(), bench.reads.length]).toEqual([true, 1])
+  const read = bench.reads.pop()!
+  expect(bench.change('retry', 1)).toMatchObject([{ count: 1 }])
+  bench.reads.push(read)
+  bench.pass(1_000)
+  expect(bench.state.jobs.count).toBe(1)
 })
 
 test('only the original can go on behind a call, so a redrive makes no new job of it', () => {
