@@ -5,8 +5,10 @@ jobs in child processes. `Queue.add` enqueues any value.
 """
 
 from . import testing
-from ._async import AsyncClient, AsyncJobHandle, AsyncQueue, connect_async
-from ._client import Client, Queue, connect
+from ._async import AsyncClient, AsyncQueue, connect_async
+from ._async_handle import AsyncJobHandle
+from ._client import Client, connect
+from ._current import current_job
 from ._errors import (
     GomqError,
     InvalidValueError,
@@ -22,7 +24,7 @@ from ._handle import JobHandle, JobStatus, OutputItem
 from ._job import AsyncJob, Handler, Job
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes
 from ._schedules import Schedule
-from ._task import Task
+from ._task import Queue, Task
 from ._tenants import Tenant, TenantChange
 from ._work import WorkOptions, work
 
@@ -61,6 +63,7 @@ __all__ = [
     'WorkOptions',
     'connect',
     'connect_async',
+    'current_job',
     'testing',
     'work',
 ]

@@ -14,11 +14,11 @@ from concurrent.futures import Future
 from dataclasses import dataclass, field
 from typing import TypeVar
 
-from ._client import Queue
 from ._errors import GomqError, UnavailableError
 from ._handle import JobHandle, JobStatus, Wait, deadline_in
 from ._options import NewJob, running_job
 from ._pool import Pool
+from ._producer import Producer
 from ._transport import Transport, is_busy
 from ._values import encode
 
@@ -65,7 +65,7 @@ class Dispatcher:
         self._adds: dict[object, deque[_Add]] = {}
         self._lock = threading.Lock()
 
-    async def call(self, caller: Queue | JobHandle, call: Callable[[], _Answer]) -> _Answer:
+    async def call(self, caller: Producer | JobHandle, call: Callable[[], _Answer]) -> _Answer:
         """Makes a call that the broker answers at once."""
         deadline = deadline_in(caller._timeout)
 
@@ -79,7 +79,7 @@ class Dispatcher:
         """Reads a job's output in a thread of its own, because each chunk must be passed on at once."""
         return await asyncio.wrap_future(Pool(1).submit(read))
 
-    async def add(self, queue: Queue, job: NewJob) -> JobHandle:
+    async def add(self, queue: Producer, job: NewJob) -> JobHandle:
         """Sends the job together with the others that wait when a thread is free."""
         add = _Add(job, len(encode(job._item())), deadline_in(queue._timeout))
         key = (queue.name, repr(queue._settings), running_job.get(), queue._transport.stand_in())
@@ -116,7 +116,7 @@ class Dispatcher:
 
         return await asyncio.wrap_future(self._calls.submit(look))
 
-    def _send_next(self, queue: Queue, key: object) -> None:
+    def _send_next(self, queue: Producer, key: object) -> None:
         with self._lock:
             batch = _take_batch(self._adds[key])
             if self._adds[key]:
@@ -126,7 +126,7 @@ class Dispatcher:
         if batch := [add for add in batch if add.answer.set_running_or_notify_cancel()]:
             self._send(queue, batch)
 
-    def _send(self, queue: Queue, batch: list[_Add]) -> None:
+    def _send(self, queue: Producer, batch: list[_Add]) -> None:
         """A refused batch has stored nothing. Its halves are sent again, until each refusal is that of one job."""
         deadline = batch[-1].deadline
         try:

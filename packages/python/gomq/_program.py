@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ._arguments import restore_value
+from ._current import as_current
 from ._job import AsyncJob, Job
 from ._step_runners import AtExit
 
@@ -59,13 +60,14 @@ class Program:
     def call(self, job: Job, watch: contextlib.AbstractContextManager[None] = _UNWATCHED) -> object:
         """Runs the handler in `watch`, inside `around`. Returns None if `around` has swallowed an exception."""
         job._steps.handler_thread = threading.get_ident()
-        with AtExit(job._steps.suspend), self._around(job), watch, AtExit(job._steps.end):
+        with as_current(job), AtExit(job._steps.suspend), self._around(job), watch, AtExit(job._steps.end):
             return _checked(self._call_handler(job))
         return None
 
     async def call_async(self, job: AsyncJob, watch: contextlib.AbstractContextManager[None] = _UNWATCHED) -> object:
         """Like `call`."""
         async with AtExit(job._steps.suspend), contextlib.AsyncExitStack() as stack:
+            stack.enter_context(as_current(job))
             if isinstance(manager := self._around(job), contextlib.AbstractAsyncContextManager):
                 await stack.enter_async_context(manager)
             else:

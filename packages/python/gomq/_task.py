@@ -6,20 +6,21 @@ import functools
 import inspect
 import sys
 from collections.abc import Callable, Coroutine, Iterable, Mapping
-from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, Protocol, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec, Protocol, TypeVar, cast, overload
 
 from ._arguments import Arguments
+from ._async_handle import AsyncJobHandle, add_async
 from ._handle import JobHandle
-from ._job import AsyncJob, BaseJob, Job
+from ._job import AsyncJob, BaseJob, Handlers, Job
 from ._options import JobOptions, NewJob, ScheduleTimes, fields_of
+from ._producer import Producer
 from ._program import is_async
 from ._results import result_hints
+from ._transport import Transport
+from ._work import WorkOptions, work
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
-
-    from ._async import AsyncJobHandle
-    from ._client import Queue
 
 _P = ParamSpec('_P')
 _Result = TypeVar('_Result')
@@ -40,6 +41,50 @@ def handlers_of(name: str) -> dict[str, Any]:
     """The handlers of all tasks whose queue has this name, by kind."""
     pairs = [*(pair for find in other_tasks for pair in find()), *((queue, queue._tasks) for queue in list(_queues))]
     return {kind: each for queue, handlers in pairs if queue.name == name for kind, each in handlers.items()}
+
+
+class Queue(Producer):
+    """Adds jobs, and works on them. Get it from `Client.queue`."""
+
+    def __init__(self, transport: Transport, timeout: float, name: str, settings: Mapping[str, object]) -> None:
+        super().__init__(transport, timeout, name, settings)
+        self._tasks: dict[str, Any] = {}
+
+    @overload
+    def task(
+        self, function: Callable[_P, Coroutine[Any, Any, _Result]], /
+    ) -> Declared[_P, _Result, Callable[_P, Coroutine[Any, Any, _Result]]]: ...
+
+    @overload
+    def task(self, function: Callable[_P, _Result], /) -> Declared[_P, _Result, Callable[_P, _Result]]: ...
+
+    @overload
+    def task(self, *, takes_job: Literal[False] = False, **options: Unpack[JobOptions]) -> Decorator: ...
+
+    @overload
+    def task(self, *, takes_job: Literal[True], **options: Unpack[JobOptions]) -> DecoratorWithJob: ...
+
+    def task(self, function: Any = None, *, takes_job: bool = False, **options: Any) -> Any:
+        """Decorates a function or an `async def` at the top level of a module, and makes it a `Task` of this queue.
+
+        Args:
+            takes_job: The function's first parameter gets the `Job`, or the `AsyncJob`.
+            options: Those of each job that the task enqueues. The `kind` is the function's name by default.
+        """
+        decorator = functools.partial(declare, self, takes_job, cast(JobOptions, options))
+        return decorator if function is None else decorator(function)
+
+    def work(self, handler: Handlers | None = None, **options: Unpack[WorkOptions]) -> None:
+        """Runs the jobs of this queue, as `gomq.work` does.
+
+        Args:
+            handler: A function or an `async def` at the top level of a module; or one for each kind of job. It returns
+                the job's result, or raises to fail the attempt. By default, the queue's tasks are the handlers.
+        """
+        work(self if handler is None else (self, handler), **options)
+
+    def _is_same(self, other: Queue) -> bool:
+        return self.name == other.name and self._transport.addresses == other._transport.addresses
 
 
 class Task(Generic[_P, _Result]):
@@ -79,11 +124,9 @@ class Task(Generic[_P, _Result]):
 
     async def enqueue_async(self, /, *args: _P.args, **kwargs: _P.kwargs) -> AsyncJobHandle[_Result]:
         """Like `enqueue`, for asyncio."""
-        from ._async import AsyncJobHandle, AsyncQueue
-
         hint = self._arguments.result_hint
-        added = await AsyncQueue(self.queue).add(self._arguments.payload_of(args, kwargs), **self._options)
-        return AsyncJobHandle(added._job._returning(hint))
+        added = await add_async(self.queue, self.prepare(*args, **kwargs))
+        return AsyncJobHandle(added._returning(hint))
 
     def using(self, **options: Unpack[JobOptions]) -> Task[_P, _Result]:
         """Returns a copy whose jobs have these options too: `refund.using(delay_ms=5000).enqueue(order)`.
@@ -116,8 +159,6 @@ class Task(Generic[_P, _Result]):
 
     def job_async(self, id: str) -> AsyncJobHandle[_Result]:
         """Like `job`, for asyncio."""
-        from ._async import AsyncJobHandle
-
         return AsyncJobHandle(self.job(id))
 
     def _handler(self) -> _Handler:

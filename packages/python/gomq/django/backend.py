@@ -13,11 +13,11 @@ from typing import Any
 from django.core import checks
 from django.db import connections
 
-from .._client import Client, Queue, connect
+from .._client import Client, connect
 from .._errors import GomqError
 from .._handle import deadline_in
 from .._options import JobOptions
-from .._task import other_tasks
+from .._task import Queue, other_tasks
 from .._values import snapshot, value_in
 from ._call import Call, new_result, time_of, update
 from ._declared import declared_task
