@@ -7,6 +7,8 @@ import { allOf, gate } from '../../support/clients/job-world.js'
 import { queueWorld } from '../../support/clients/queue-world.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
+const SUSPENDED = { subcode: 'SUSPENDED' }
+
 const CALLS: Record<string, (job: QueueJob, mq: GomqClient) => unknown> = {
   ack: (job) => job.ack(),
   nack: (job) => job.nack(),
@@ -20,6 +22,9 @@ const CALLS: Record<string, (job: QueueJob, mq: GomqClient) => unknown> = {
   update: (job) => job.update({ value: 'saved' }),
   saveCheckpoint: (job) => job.saveCheckpoint(1),
   write: (job) => job.write('chunk').then(() => job.ack()),
+  step: (job) => job.step('step', () => 1),
+  call: (job) => expect(job.call('call', { queue: 'children', value: 0 })).rejects.toMatchObject(SUSPENDED),
+  sleep: (job) => expect(job.sleep('sleep', 1)).rejects.toMatchObject(SUSPENDED),
   suspend: (job) => job.suspend({ after: [] }),
   results: async (job) => expect(await allOf(job.results())).toMatchObject([{ result: 7 }]),
   transaction: (job, mq) => {

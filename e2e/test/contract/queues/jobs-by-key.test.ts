@@ -33,3 +33,17 @@ test('a key that is missing, empty or not text selects no job', async () => {
   await expect(queue.cancel(undefined as never)).rejects.toMatchObject(refused)
   expect(await queue.counts()).toEqual({ ...NO_JOBS, queued: 1 })
 })
+
+test('a key that is the getter of a class counts too', async () => {
+  const queue = (await queueWorld()).mq.queue('q')
+  await queue.addAll(['a', 'b'].map((key) => ({ value: key, key })))
+  const filter = new (class {
+    get key() {
+      return 'a'
+    }
+  })()
+  expect([await queue.page(filter), await queue.counts(filter)]).toMatchObject([
+    { jobs: [{ value: 'a' }], total: 1 },
+    { queued: 1 },
+  ])
+})

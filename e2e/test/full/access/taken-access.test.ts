@@ -1,6 +1,6 @@
 import { once } from 'node:events'
-import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { OperationName } from '@gomq/api'
 import { connect } from '@gomq/client'
@@ -252,13 +252,14 @@ test('a new leader with an older copy of the file unlocks no user', async () => 
   const outcome = async () => (await ask(broker, leaver, 'listUsers')).outcome
   const others = cluster!.others(leader)
   const logged = () => others.map(({ stderr }) => stderr).join()
-  writeFileSync(`${file}.old`, readFileSync(file))
+  const folder = dirname(file)
+  cpSync(folder, `${folder}.old`, { recursive: true })
   await delay(15)
   reload('leaver')
   await expect.poll(outcome).toBe('AUTH_FAILED')
   // The brokers share a path, which from now on shows the older copy.
-  rmSync(file)
-  symlinkSync(`${file}.old`, file)
+  rmSync(folder, { recursive: true })
+  renameSync(`${folder}.old`, folder)
   await leader.stop()
   await expect.poll(logged).toContain('--users-file is not applied')
   await expect.poll(outcome).toBe('AUTH_FAILED')

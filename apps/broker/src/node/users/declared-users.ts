@@ -87,11 +87,7 @@ export class DeclaredUsers {
   /** Reads and applies the file again. Errors are logged. If the file cannot be parsed, nothing changes. */
   async renew(): Promise<void> {
     try {
-      const read = await readUsersFile(this.#options.file)
-      const [version, before] = [read.version, this.#declaration.version]
-      // A symbolic link was switched back. That has not changed the time of the file to which it points.
-      const isSwitched = version.id !== before.id && version.changedMs < before.changedMs
-      this.#declaration = isSwitched ? { ...read, version: { ...version, changedMs: Date.now() } } : read
+      this.#declaration = await readUsersFile(this.#options.file)
     } catch (error) {
       return this.#report(error as Error, 'nothing was changed')
     }
@@ -255,6 +251,9 @@ export class DeclaredUsers {
       const passwordFile = isKept || isAlone ? undefined : file
       if (before === undefined) yield { kind: 'addUser', user: wanted, isInFile: true, passwordFile }
       else if (!isSame(before, wanted)) yield { kind: 'changeUser', name: user.name, fields: wanted, passwordFile }
+      // A command may have set the password before its file got it. An older copy must not undo that either.
+      if (!isAlone && file !== undefined && file.changedMs > (known.appliedFile(user.name)?.changedMs ?? 0))
+        await this.#change({ kind: 'appliedFile', user: user.name, file })
     }
   }
 }

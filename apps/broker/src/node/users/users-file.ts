@@ -1,9 +1,10 @@
 import { hash } from 'node:crypto'
-import { readFile, stat } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { OPERATIONS, oneOf, parseFields, permissionsIn, refuse, text } from '@gomq/api'
 import type { FileVersion, Role, User } from '@gomq/engine'
 import { decodeFileText, GomqError, parseJsonFile } from '@gomq/protocol'
+import { lastChangeMs } from './last-change.js'
 import { passwordIn } from './password-file.js'
 
 const { ifExists: _, ...ROLE_FIELDS } = OPERATIONS.setRole.input
@@ -114,15 +115,12 @@ async function declaredUser(entry: Readonly<Record<string, unknown>>, directory:
   return { ...user, password, passwordFile: { id: passwordFile, changedMs } }
 }
 
-/**
- * Reads a file, with the time of its last change. That is the `ctime`, because `mv` and `cp -p` put a file back with
- * its old `mtime`. The time is taken first, so that old content never gets the time of a later write.
- */
+/** Reads a file, with the time of its last change. The time comes first, so old content never gets a later one. */
 async function readDated<T>(
   file: string,
   read: (file: string) => Promise<T>,
 ): Promise<[content: T, changedMs: number]> {
   // `read` reports a file that is missing.
-  const stats = await stat(file).catch(() => undefined)
-  return [await read(file), Math.floor(stats?.ctimeMs ?? 0)]
+  const changedMs = await lastChangeMs(file).catch(() => 0)
+  return [await read(file), changedMs]
 }

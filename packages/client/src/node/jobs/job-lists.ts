@@ -122,7 +122,7 @@ const FOREIGN_STATES: ReadonlyMap<unknown, JobState> = new Map<unknown, JobState
 /** Asks for the number of jobs in each state. */
 export async function countJobs(port: Pick<JobPort, 'ask'>, scope: Scope, filter: JobFilter = {}): Promise<JobCounts> {
   const selection = selectionOf(scope, checkNames('counts', filter, FILTER_NAMES))
-  const isPlain = typeof scope === 'string' && Object.values(filter).every((value) => value == null)
+  const isPlain = typeof scope === 'string' && FILTER_NAMES.every((name) => Object(filter)[name] == null)
   // Without a selection, the broker need not look at the jobs.
   const { counts } = await askAboutQueue(port, groupIn(scope), {
     action: 'counts',
@@ -178,14 +178,16 @@ export async function pageOfJobs<Value, Result>(
   scope: Scope,
   options: JobListOptions,
 ): Promise<JobPage<JobDetails<Value, Result>>> {
-  const { order: _, skip: __, sortBy: ___, limit, ...filter } = checkNames('page', options, LIST_NAMES)
+  const given = checkNames('page', options, LIST_NAMES)
+  // A copy by spreading would lose a filter that is a getter of a class.
+  const all = Object.fromEntries(LIST_NAMES.flatMap((name) => (name in given ? [[name, Object(given)[name]]] : [])))
+  const { limit } = given
   const jobs: JobDetails<Value, Result>[] = []
   if (limit !== 0)
-    for await (const job of listJobs<Value, Result>(port, scope, { ...options, limit: limit ?? PAGE_JOBS }))
-      jobs.push(job)
+    for await (const job of listJobs<Value, Result>(port, scope, { ...all, limit: limit ?? PAGE_JOBS })) jobs.push(job)
   const { counts } = await askAboutQueue(port, groupIn(scope), {
     action: 'total',
-    selection: selectionOf(scope, filter),
+    selection: selectionOf(scope, given),
   })
   return { jobs, total: counts.reduce((sum, count) => sum + count) }
 }

@@ -1,5 +1,5 @@
 import { rename, rm, symlink, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ANONYMOUS, type UserChange } from '@gomq/engine'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -147,6 +147,11 @@ describe('each broker of a cluster has its own copy of the file', () => {
     const broker = await openBroker()
     const authentication = { secretOf: secretOfPassword } as unknown as Authentication
     const log = { ...silentLog, info: vi.fn(), warn: vi.fn() }
+    const lead = async (file: string) => {
+      const declared = await DeclaredUsers.start({ file, isAlone, broker, authentication, log })
+      declared.close()
+      return declared
+    }
     const member = async () => {
       const directory = await temporaryDirectory()
       const file = join(directory, 'users.json')
@@ -154,21 +159,16 @@ describe('each broker of a cluster has its own copy of the file', () => {
         await later()
         await writeFile(join(directory, name), typeof content === 'string' ? content : JSON.stringify(content))
       }
-      const lead = async () => {
-        const declared = await DeclaredUsers.start({ file, isAlone, broker, authentication, log })
-        declared.close()
-        return declared
-      }
       await write('root.txt', 'old password')
       await write('users.json', OLD)
-      return { file, write, lead }
+      return { file, write, lead: () => lead(file) }
     }
     const [b, a] = [await member(), await member()]
     await a.lead()
     const users = broker.users!
     const access = () => ({ isLocked: users.isLocked('bob'), staff: users.role('staff')!.publish })
     const hasPassword = (password: string) => isPassword(password, users.get('root')!.secret!)
-    return { a, b, log, access, hasPassword }
+    return { a, b, broker, log, access, hasPassword, lead }
   }
 
   const [GIVEN, TAKEN] = [
@@ -247,14 +247,37 @@ describe('each broker of a cluster has its own copy of the file', () => {
     expect(access()).toEqual(GIVEN)
   })
 
-  test('a link that is switched back unlocks at the next reload', async () => {
-    const { a, b, access } = await scene()
+  test('a link to a folder may be switched back and forth, also across a start', async () => {
+    const { a, b, access, lead } = await scene()
     await a.write('users.json', NEW)
-    const leader = await a.lead()
-    await rm(a.file)
-    await symlink(b.file, a.file)
-    await leader.renew()
-    expect(access()).toEqual(GIVEN)
+    const current = join(await temporaryDirectory(), 'current')
+    for (const [release, expected] of [
+      [a, TAKEN],
+      [b, GIVEN],
+      [a, TAKEN],
+    ] as const) {
+      await later()
+      await rm(current, { force: true })
+      await symlink(dirname(release.file), current)
+      await lead(join(current, 'users.json'))
+      await lead(join(current, 'users.json'))
+      expect(access()).toEqual(expected)
+    }
+  })
+
+  test('an older password file does not undo a password that a command has set before its file', async () => {
+    const { a, b, broker, hasPassword } = await scene()
+    await b.write('root.txt', 'old password')
+    const change = {
+      kind: 'changeUser',
+      name: 'root',
+      fields: { secret: await secretOfPassword('new password') },
+    } as const
+    await broker.command(({ users }, nowMs) => users.change(change, nowMs))
+    await a.write('root.txt', 'new password')
+    await a.lead()
+    await b.lead()
+    expect(await hasPassword('new password')).toBe(true)
   })
 
   test('a single broker applies a file of any age', async () => {
