@@ -95,10 +95,67 @@ test.for(BOTH)('a %s that swallows the suspension takes no further step, and dec
   expect([await job.result(), ran, await job.logs()]).toEqual([2, [1], []])
 })
 
-test('a call inside a step lets that step run again', async () => {
+test('a call inside a step makes the job dead, even if the step catches that', async () => {
+  const { parents, doubles, ran } = await flowWorld()
+  parents.work(async (job) => {
+    await job.step('outer', () => job.call('inner', doubles.prepare(1)).catch(() => 'fallback'))
+    await job.step('next', () => ran.push(0))
+  })
+  const job = await parents.add(1)
+  await expect(job.result()).rejects.toThrow('inside the step "outer"')
+  expect([(await job.status()).attempt, ran, await job.steps()]).toEqual([1, [], []])
+})
+
+test('each branch gets as far as its call, and a helper that is awaited late leaves no unhandled rejection', async () => {
   const { parents, doubles } = await flowWorld()
-  parents.work((job) => job.step('outer', () => job.call('inner', doubles.prepare(1))))
+  let runs = 0
+  parents.work(async (job) => {
+    runs++
+    const branch = async (value: number) => {
+      for (let i = 0; i < value; i++) await job.step(`step ${value} ${i}`, () => delay(20))
+      return job.call(`call ${value}`, doubles.prepare(value))
+    }
+    const early = Promise.all([0, 1, 2].map(branch))
+    await job.step('beside', () => delay(10))
+    return early
+  })
+  expect([await (await parents.add(1)).result(), runs]).toEqual([[0, 2, 4], 2])
+})
+
+test.for(BOTH)('a step of a %s that throws or fails the job beside a call prevents the suspension', async (how) => {
+  const { parents, ran } = await flowWorld()
+  const body = `await Promise.all([
+    job.call('ship', { queue: 'doubles', value: 1 }),
+    job.step('check', async () => {
+      await new Promise((resolve) => setTimeout(resolve, 20))
+      if (job.value === 'throws') throw new Error('fraud')
+      return job.fail('fraud')
+    }),
+  ])`
+  parents.work(await handlerOf(how, body))
+  for (const value of ['throws', 'fails'])
+    await expect((await parents.add(value, { maxAttempts: 1 })).result()).rejects.toThrow('fraud')
+  expect(ran).toEqual([])
+})
+
+test('a sleep does not win a race against a child that has finished', async () => {
+  const { parents, doubles } = await flowWorld()
+  parents.work((job) => Promise.race([job.sleep('timeout', 50), job.call('work', doubles.prepare(1))]))
   expect(await (await parents.add(1)).result()).toBe(2)
+})
+
+test('a loop that sleeps between the tries of a step makes each try once', async () => {
+  const { parents } = await flowWorld()
+  let tries = 0
+  parents.work(async (job) => {
+    for (let i = 0; ; i++)
+      try {
+        return await job.step('pay', () => (++tries < 4 ? Promise.reject(new Error('away')) : i))
+      } catch {
+        await job.sleep(`back off ${i}`, 1)
+      }
+  })
+  expect([await (await parents.add(1)).result(), tries]).toEqual([3, 4])
 })
 
 test('a failed child throws at its call in every later run, even after a retry of that child', async () => {
@@ -244,7 +301,9 @@ test('a job that has lost the child of a call is dead, and compensates for nothi
 test.for(['2 days', -1, Number.NaN, Date.UTC(2027)])('a sleep of %s is refused', async (time) => {
   const { parents } = await flowWorld()
   parents.work((job) => job.sleep('wait', time as number))
-  await expect((await parents.add(1, { maxAttempts: 1 })).result()).rejects.toThrow('the time of a sleep is')
+  const job = await parents.add(1)
+  await expect(job.result()).rejects.toThrow('the time of a sleep is')
+  expect(await job.status()).toMatchObject({ attempt: 1 })
 })
 
 test('a call waits for a job that exists, beside new ones, and refuses the promise of add', async () => {
@@ -332,4 +391,19 @@ test('the calls of a job have at most 10,000 children together', async () => {
   const job = await parents.add(1)
   await expect(job.result()).rejects.toThrow('at most 10000 children together')
   expect(await job.status()).toMatchObject({ attempt: 1, children: { done: 10_000 } })
+})
+
+test('with replace, the approval that a cancelled job has left gets the payload of the next one', async () => {
+  const { mq, parents } = await flowWorld()
+  const approvals = mq.queue('approvals')
+  const options = { unique: 'order-7', replace: true, delayMs: DAY_MS }
+  parents.work((job) => job.call('approval', approvals.prepare(job.value, options)))
+  const first = await parents.add(10)
+  await reaches(first, { state: 'blocked' })
+  await first.cancel()
+  const second = await parents.add(9_000)
+  await reaches(second, { state: 'blocked' })
+  expect(await approvals.find('order-7').get()).toMatchObject({ value: 9_000 })
+  await approvals.find('order-7').complete('approved')
+  expect(await second.result()).toBe('approved')
 })

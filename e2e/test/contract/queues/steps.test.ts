@@ -194,3 +194,51 @@ test('a step beyond the 64 MiB of a job is done without its result, counting tho
   })
   await expect((await queue.add(1)).result()).rejects.toThrow(/"16" is done, but has no result.*67108864 bytes/)
 })
+
+test.for(BOTH)('a step of a %s that postpones its job runs again, and its neighbour is stored', async (how) => {
+  const queue = (await queueWorld()).mq.queue('q')
+  const body = `return Promise.all([
+    job.step('beside', () => new Promise((resolve) => setTimeout(resolve, 20, job.postponements))),
+    job.step('charge', () => (job.postponements === 0 ? job.postpone(1) : 'charged')),
+  ])`
+  const failed: unknown[] = []
+  queue.work(await handlerOf(how, body)).on('failed', ({ error }) => failed.push(error))
+  expect([await (await queue.add(1)).result(), failed]).toEqual([[0, 'charged'], []])
+})
+
+test('an error after which the handler takes another step comes again in later runs', async () => {
+  const queue = (await queueWorld()).mq.queue('q', { retry })
+  let charges = 0
+  queue.work(async (job) => {
+    const charge = () => (++charges === 1 ? Promise.reject(Object.assign(new TypeError('declined'), { code: 'X' })) : 1)
+    try {
+      return await job.step('charge', charge)
+    } catch (error) {
+      await job.step('release', () => {})
+      if (job.value === 'throws it on') throw error
+      if (job.attempt === 1) throw new Error('away')
+      return `${error} ${Object(error).code}`
+    }
+  })
+  expect(await (await queue.add('goes on')).result()).toBe('TypeError: declined X')
+  charges = 0
+  const job = await queue.add('throws it on')
+  await expect(job.result()).rejects.toThrow('declined')
+  expect(await job.steps()).toMatchObject([{ name: 'charge', error: 'declined' }, { name: 'release' }])
+  expect(await job.status()).toMatchObject({ attempt: 1 })
+  await job.retry({ fromStep: 'charge' })
+  expect(await job.result()).toBe(1)
+})
+
+test('the next step of another branch does not count as catching an error', async () => {
+  const queue = (await queueWorld()).mq.queue('q', { retry })
+  queue.work(async (job) => {
+    const [flaky] = await Promise.allSettled([
+      job.step('flaky', () => (job.attempt === 1 ? Promise.reject(new Error('away')) : 'done')),
+      job.step('first', () => delay(20)).then(() => job.step('second', () => {})),
+    ])
+    if (flaky.status === 'rejected') throw flaky.reason
+    return flaky.value
+  })
+  expect(await (await queue.add(1)).result()).toBe('done')
+})

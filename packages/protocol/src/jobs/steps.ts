@@ -1,6 +1,6 @@
 import { GomqError } from '../errors.js'
 import { GROUP_REASON_LENGTH_MAX } from '../limits.js'
-import { bytes, integer, list, message, nullable, oneOf, text } from '../packets/field.js'
+import { addedLater, bytes, integer, list, message, nullable, oneOf, text } from '../packets/field.js'
 import { JOB_AFTER_MAX, JOB_NAME_BYTES_MAX, JOB_STEPS_MAX, type ListedJob } from '../packets/job.js'
 import { tuple } from '../packets/tuple.js'
 import { refuse } from '../refuse.js'
@@ -20,6 +20,15 @@ export const STEP_OVERHEAD_BYTES: number = 8 * 1024
 /** The child that has failed a call. */
 export type FailedChild = Pick<ListedJob, 'id' | 'group' | 'code' | 'error'> & { readonly state: 'dead' | 'cancelled' }
 
+/** The error of a step's function, which the handler has caught before it went on. */
+interface ThrownError {
+  readonly name: string
+  readonly message: string
+  readonly code: string | null
+  /** How many tries under this name have failed. A further one runs. */
+  readonly times: number
+}
+
 /** A named step of a job, as the log has it (docs/decisions/0126). A later one of the same name replaces it. */
 export interface Step {
   readonly name: string
@@ -34,6 +43,8 @@ export interface Step {
   readonly children: string[]
   /** Set once a worker has seen that a call has failed. The job may forget that child afterwards. */
   readonly failure: FailedChild | null
+  /** Set in place of the result of a `step`. */
+  readonly thrown?: ThrownError | null | undefined
 }
 
 const counter = integer(0, Number.MAX_SAFE_INTEGER)
@@ -56,6 +67,14 @@ const stepField = tuple<Step>({
       error,
     }),
   ),
+  thrown: addedLater(
+    tuple<ThrownError>({
+      name: message(JOB_NAME_BYTES_MAX),
+      message: message(GROUP_REASON_LENGTH_MAX),
+      code,
+      times: counter,
+    }),
+  ),
 })
 
 /** The record of a step. */
@@ -74,7 +93,8 @@ export function stepsIn(records: readonly Uint8Array[]): Map<string, Step> {
 }
 
 /** What the readers of a job see of a step. A call's results are its children's, which have their own permissions. */
-export function shownResultOf({ kind, results, failure }: Step): PackedResult {
+export function shownResultOf({ kind, results, failure, thrown }: Step): PackedResult {
+  if (thrown) return { value: null, code: thrown.code, error: thrown.message }
   const own = kind === 'step' ? results[0] : undefined
   const { code = null, error = null } = failure ?? own ?? {}
   return { value: own?.value ?? null, code, error }

@@ -271,6 +271,7 @@ export class Attempt implements AttemptCalls {
 
   /** Takes an outcome from the program. */
   #settle(outcome: ReportedOutcome, failure?: unknown, result?: PackedResult): Promise<void> {
+    this.steps?.handleDecision()
     if (this.#refusal !== undefined) return silent(Promise.reject(this.#refusal))
     if ('outcome' in this.#state) return this.stored
     const endsMessage = outcome.kind === 'done' || outcome.kind === 'dead'

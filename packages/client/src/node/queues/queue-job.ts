@@ -159,8 +159,9 @@ export class QueueJob<
 
   /**
    * Runs a function, unless the job has stored a step of this name, and resolves with its stored result. So after a
-   * crash, a retry or a deployment, only the steps that were in progress run again. A step that throws stores nothing.
-   * Only names matter: steps may run side by side, and a deployment may add or remove some.
+   * crash, a retry or a deployment, only the steps that were in progress run again. So does one that has thrown, unless
+   * the handler has caught the error and taken another step: then later runs get that error too. Only names matter:
+   * steps may run side by side, and a deployment may add or remove some.
    *
    *     const order = await job.step('load', () => shop.order(job.value.id))
    *     await job.step('pay', () => bank.refund(order, { idempotencyKey: job.id }))

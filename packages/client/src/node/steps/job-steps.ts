@@ -1,14 +1,13 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { performance } from 'node:perf_hooks'
 import {
   checkStepName,
   encodeStep,
-  errorOfCall,
   GomqError,
   JOB_STEPS_MAX,
   lostChild,
   type PackedResult,
   packResult,
-  type Step,
   shown,
   tooManySteps,
   withinStepBytes,
@@ -17,7 +16,7 @@ import { type StepStore, StoredSteps, setImmediate } from '@gomq/protocol/node'
 import { isPermanent, markRefused, type RefusableSaves } from '../groups/refused-saves.js'
 import { refuse } from '../options/option-rules.js'
 import type { Duration, Time } from '../options/temporal.js'
-import { causesOf } from '../thrown-value.js'
+import { StepErrors } from './step-errors.js'
 import { StepPromise } from './step-promise.js'
 import { inStepSpan } from './step-span.js'
 import { valueOfStep } from './step-value.js'
@@ -56,11 +55,23 @@ export interface StepsPort extends StepStore, RefusableSaves {
 
 const NO_RESULT: PackedResult = { value: null, code: null, error: null }
 
+/** A step whose function runs. */
+interface RunningStep {
+  readonly steps: JobSteps
+  readonly name: string
+  isOver: boolean
+  /** Set if the function has stopped the run. The step is not stored then, whatever it returns. */
+  stop?: GomqError
+}
+
+/** Tells what a step's function does from what another branch of the handler does meanwhile. */
+const inStep = new AsyncLocalStorage<RunningStep>()
+
 /**
  * The named steps of one run of a handler (docs/decisions/0126). It lives in the handler's thread.
  *
- * A call or a sleep that is not stored yet is only noted. At the end of that tick the run _stops_: these calls throw,
- * and so does every later step. {@link end} then waits for the steps that still run, and suspends the job.
+ * A call or a sleep that is not stored yet is only noted. When no branch of the handler has a step to run, the run
+ * _stops_: these calls throw, and so does every later step. {@link end} then suspends the job.
  */
 export class JobSteps {
   readonly #port: StepsPort
@@ -70,18 +81,19 @@ export class JobSteps {
   /** Of the job: those that are stored, and the new ones of this run. */
   #count = 0
   #resultBytes = 0
-  /** The steps that have not ended, and how many of them are in their function. */
+  /** The steps that have not ended, and those among them that run or are being stored. */
   readonly #open = new Set<Promise<unknown>>()
-  #runningCount = 0
+  readonly #running = new Set<Promise<unknown>>()
   readonly #failed: { readonly promise: StepPromise<unknown>; readonly error: unknown }[] = []
   readonly #waits: StepWait[] = []
   #stopping: Promise<never> | undefined
   /** What further steps throw. */
   #stop: GomqError | undefined
   #suspends = false
-  /** The errors of failed calls. Those after which the handler has taken no step are also in `#uncaught`. */
-  readonly #callErrors = new WeakSet<object>()
-  readonly #uncaught = new Map<unknown, Step & WaitOptions>()
+  /** Set if a step has decided the job's outcome, so that the stop is no failure. */
+  #hasDecided = false
+  #hasThrown = false
+  readonly #errors = new StepErrors()
   #hasEnded = false
 
   constructor(port: StepsPort) {
@@ -91,13 +103,13 @@ export class JobSteps {
   step(name: string, run: () => unknown): Promise<unknown> {
     return this.#take(name, {}, async () => {
       if (typeof run !== 'function') refuse(`the step ${shown(name)}`, run, 'a function, such as () => pay(order)')
-      return [await this.#run(name, run)]
+      return [await this.#whileRunning(this.#run(name, run))]
     })
   }
 
   call(name: string, children: CalledJob | CalledJob[], options: CallOptions): Promise<unknown> {
     const isList = Array.isArray(children)
-    const call = async () => (isList && children.length === 0 ? [] : this.#wait(await callOf(name, children, options)))
+    const call = async () => (isList && children.length === 0 ? [] : this.#wait(() => callOf(name, children, options)))
     return this.#take(name, options, call, (values) => (isList ? values : values[0]))
   }
 
@@ -105,9 +117,17 @@ export class JobSteps {
     return this.#take(
       name,
       options,
-      () => this.#wait(sleepOf(name, time, options)),
+      () => this.#wait(() => sleepOf(name, time, options)),
       () => undefined,
     )
+  }
+
+  /** Called when the program settles or postpones the job. A step that does so has not finished its work. */
+  handleDecision(): void {
+    const step = this.#enclosing
+    if (step === undefined) return
+    this.#hasDecided = true
+    this.#stop = step.stop = new GomqError('ABORTED', `the step ${shown(step.name)} has ended this run of the job`)
   }
 
   /**
@@ -118,9 +138,11 @@ export class JobSteps {
   async end(handled: unknown): Promise<unknown> {
     if (this.#hasEnded) return handled
     this.#hasEnded = true
-    this.#stop ??= new GomqError('MESSAGE_REASSIGNED', 'the handler of this job has ended; await each step')
-    const [outcome] = await Promise.allSettled([handled, ...this.#open])
+    const [outcome] = await Promise.allSettled([handled])
+    this.#hasThrown = outcome.status === 'rejected'
+    await Promise.all(this.#open)
     if (this.#suspends) return this.#refusing(() => this.#port.suspendAsDecided(suspensionFor(this.#waits)))
+    if (this.#hasDecided) return undefined
     if (outcome.status === 'rejected') return this.#fail(outcome.reason)
     const unseen = this.#failed.find(({ promise, error }) => !promise.isHeeded || error === this.#stop)
     return unseen === undefined ? outcome.value : this.#fail(unseen.error)
@@ -150,22 +172,44 @@ export class JobSteps {
   }
 
   async #resultsOf(name: string, options: WaitOptions, begin: () => Promise<readonly PackedResult[]>) {
+    if (this.#hasEnded) this.#stop ??= new GomqError('MESSAGE_REASSIGNED', 'the handler has ended; await each step')
     if (this.#stop !== undefined) throw this.#stop
-    this.#uncaught.clear()
+    this.#errors.handleTaken()
     await this.#refusing(() => this.#note(name))
     const stored = await (this.#stored ??= this.#read())
     const step = stored.byName.get(name)
-    if (step?.failure) return this.#throwFailure({ ...step, exclusive: options?.exclusive })
-    if (step !== undefined) return stored.resultsOf(step) ?? this.#stopForGood(lostChild(name))
-    if (this.#count >= JOB_STEPS_MAX) return this.#stopForGood(tooManySteps(name))
-    this.#count++
-    try {
-      return await begin()
-    } catch (error) {
-      this.#count--
+    if (step?.failure) {
+      // Other branches of the handler first get their stored steps. So a step after the error is one of its `catch`.
+      await endOfTick()
+      throw this.#errors.errorOfCall({ ...step, exclusive: options?.exclusive })
+    }
+    const error = step && this.#errors.errorOfStep(step)
+    if (error !== undefined) {
       this.#names.delete(name)
       throw error
     }
+    if (step !== undefined && !step.thrown) {
+      // In a race with a call the sleep is its timeout, and must not win against a child that has finished.
+      if (step.kind === 'sleep') await undefined
+      return stored.resultsOf(step) ?? this.#stopForGood(lostChild(name))
+    }
+    if (this.#count >= JOB_STEPS_MAX) return this.#stopForGood(tooManySteps(name))
+    this.#count++
+    return begin().catch((error) => {
+      this.#count--
+      this.#names.delete(name)
+      throw error
+    })
+  }
+
+  async #storeCaught(next: string): Promise<void> {
+    const record = this.#errors.takeCaught(next)
+    if (record !== undefined) await this.#port.storeStep(record)
+  }
+
+  get #enclosing(): RunningStep | undefined {
+    const step = inStep.getStore()
+    return step?.steps === this && !step.isOver ? step : undefined
   }
 
   /** @throws GomqError INVALID_ARGUMENT */
@@ -187,44 +231,61 @@ export class JobSteps {
   }
 
   async #run(name: string, run: () => unknown): Promise<PackedResult> {
-    const isAlone = this.#runningCount++ === 0
+    await this.#port.beginStep(this.#running.size === 0)
+    await this.#storeCaught(name)
+    const [startedMs, sinceMs] = [Date.now(), performance.now()]
+    const value = await this.#call(name, run)
+    const durationMs = Math.round(performance.now() - sinceMs)
+    const packed = value === undefined ? NO_RESULT : packResult(value, this.#port.resultBytesMax)
+    const result = withinStepBytes(packed, this.#resultBytes)
+    this.#resultBytes += result.value?.byteLength ?? 0
+    await this.#port.storeStep(encodeStep({ name, kind: 'step', startedMs, durationMs, results: [result] }))
+    this.#errors.handleSucceeded()
+    return result
+  }
+
+  /** Calls the function of a step. */
+  async #call(name: string, run: () => unknown): Promise<unknown> {
+    const step: RunningStep = { steps: this, name, isOver: false }
     try {
-      await this.#port.beginStep(isAlone)
-      const [startedMs, sinceMs] = [Date.now(), performance.now()]
-      const value = await (this.#port.isTraced ? inStepSpan(name, run) : run())
-      const durationMs = Math.round(performance.now() - sinceMs)
-      const packed = value === undefined ? NO_RESULT : packResult(value, this.#port.resultBytesMax)
-      const result = withinStepBytes(packed, this.#resultBytes)
-      this.#resultBytes += result.value?.byteLength ?? 0
-      await this.#port.storeStep(encodeStep({ name, kind: 'step', startedMs, durationMs, results: [result] }))
-      return result
+      const value = await inStep.run(step, () => (this.#port.isTraced ? inStepSpan(name, run) : run()))
+      if (step.stop !== undefined) throw step.stop
+      return value
+    } catch (error) {
+      this.#errors.handleThrown(name, error)
+      throw step.stop ?? error
     } finally {
-      this.#runningCount--
+      step.isOver = true
     }
   }
 
-  #wait(wait: StepWait): Promise<never> {
+  async #wait(describe: () => StepWait | Promise<StepWait>): Promise<never> {
+    const outer = this.#enclosing
+    const wait = await this.#refusing(describe)
+    if (outer !== undefined) this.#stopForGood((outer.stop = waitsInStep(wait.name, outer.name)))
     this.#waits.push(wait)
-    return (this.#stopping ??= this.#stopAfterTick(wait.name))
+    await this.#whileRunning(this.#storeCaught(wait.name))
+    return (this.#stopping ??= this.#stopWhenIdle(wait.name))
   }
 
-  async #stopAfterTick(name: string): Promise<never> {
-    await endOfTick()
-    const stop = new GomqError('ABORTED', `the job is suspended at ${shown(name)}; let this error end the handler`, {
-      subcode: 'SUSPENDED',
-    })
-    this.#stop = stop
+  async #stopWhenIdle(name: string): Promise<never> {
+    do {
+      await Promise.allSettled(this.#running)
+      await endOfTick()
+    } while (this.#running.size > 0)
+    // An error or a decision of the handler came first.
+    if (this.#hasThrown) this.#stop ??= new GomqError('ABORTED', 'the handler has failed')
+    if (this.#stop !== undefined) throw this.#stop
+    const message = `the job is suspended at ${shown(name)}; let this error end the handler, and await branches that run side by side with Promise.all`
+    this.#stop = new GomqError('ABORTED', message, { subcode: 'SUSPENDED' })
     this.#suspends = await this.#refusing(() => this.#port.decideToSuspend())
-    throw stop
+    throw this.#stop
   }
 
-  /** Other branches of the handler first get their stored steps. So a step after the error is one of its `catch`. */
-  async #throwFailure(call: Step & WaitOptions): Promise<never> {
-    await endOfTick()
-    const error = errorOfCall(call.name, call.failure!)
-    this.#callErrors.add(error)
-    this.#uncaught.set(error, call)
-    throw error
+  /** Lets a suspension wait for this work, and for what the handler does next. */
+  #whileRunning<T>(work: Promise<T>): Promise<T> {
+    this.#running.add(work)
+    return work.finally(() => this.#running.delete(work))
   }
 
   /** No `catch` may take this error for the failure of the step, and compensate. */
@@ -233,13 +294,14 @@ export class JobSteps {
     throw (this.#stop = error)
   }
 
-  /** Ends a run with an error. That of a call would come again in each attempt, so the job is dead at once. */
+  /** Ends a run with an error. A stored one would come again in each attempt, so the job is dead at once. */
   async #fail(thrown: unknown): Promise<undefined> {
-    const error = [thrown, ...causesOf(thrown)].find((each) => this.#callErrors.has(each as object))
+    const error = this.#errors.storedIn(thrown)
     if (error === undefined) throw thrown
+    const calls = this.#errors.uncaughtWith(error)
     try {
-      if (this.#uncaught.has(error) && (await this.#port.decideToSuspend()))
-        return void (await this.#port.suspendAsDecided(suspensionToFail([...this.#uncaught.values()])))
+      if (calls.length > 0 && (await this.#port.decideToSuspend()))
+        return void (await this.#port.suspendAsDecided(suspensionToFail(calls)))
     } catch (refusal) {
       if (GomqError.from(refusal).retriable) throw thrown
     }
@@ -260,4 +322,11 @@ export class JobSteps {
 
 function endOfTick(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
+}
+
+function waitsInStep(name: string, outer: string): GomqError {
+  return new GomqError(
+    'INVALID_ARGUMENT',
+    `${shown(name)} would suspend the job inside the step ${shown(outer)}, whose function would then run again; call or sleep outside of steps`,
+  )
 }

@@ -87,6 +87,7 @@ export class ThreadAttempt implements AttemptCalls {
   }
 
   #settle(kind: ReportedOutcome['kind'], method: MessageMethod, argument: unknown): Promise<void> {
+    this.steps?.handleDecision()
     this.#outcome ??= kind
     return silent(this.#main.call(method, argument))
   }
