@@ -110,7 +110,10 @@ interface Run extends Deployment {
 
 async function runPart(part: Part, run: Run): Promise<unknown> {
   const { job, version } = run
-  if (part.is === 'step') return runStep(part.name, part.failures, run)
+  if (part.is === 'step') {
+    const step = runStep(part.name, part.failures, run)
+    return part.isCaught ? step.catch(() => runStep(`${part.name} undo`, 0, run).then(() => part.name)) : step
+  }
   if (part.is === 'sleep') return job.sleep(part.name, 20).then(() => 'slept')
   if (part.is === 'call') {
     const children = Array.from({ length: part.children }, (_, i) => ({
@@ -132,6 +135,7 @@ async function runStep(name: string, failures: number, { job, ledger, isDead, ch
   const number = await job.step(name, async () => {
     if (isDead()) await new Promise(() => {})
     if (ledger.stored.has(name)) ledger.faults.push(`the stored step ${name} runs again`)
+    if (ledger.runs.has(`${name} undo`)) ledger.faults.push(`the step ${name} runs after its compensation`)
     const number = (ledger.runs.get(name) ?? 0) + 1
     ledger.runs.set(name, number)
     await job.write(`${name} ${number}`)

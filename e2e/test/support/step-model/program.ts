@@ -3,7 +3,7 @@ export type Choose = (count: number) => number
 
 /** A part of a handler. `versions` are the deployments that have it. */
 export type Part = { readonly name: string; readonly versions: readonly number[] } & (
-  | { readonly is: 'step'; readonly failures: number }
+  | { readonly is: 'step'; readonly failures: number; readonly isCaught: boolean }
   | { readonly is: 'sleep' }
   /** A child that is `caught` always fails, and one that is `retried` fails until an operator retries its parent. */
   | { readonly is: 'call'; readonly children: number; readonly fails: 'never' | 'caught' | 'retried' }
@@ -26,7 +26,8 @@ export function programOf(choose: Choose, name = 'p', depth = 0): Part {
     )
     return { ...own, is: depth > 0 && choose(3) > 0 ? 'parallel' : 'sequence', parts }
   }
-  if (kind < 7) return { ...own, is: 'step', failures: Math.max(0, choose(5) - 2) }
+  if (kind < 7)
+    return { ...own, is: 'step', failures: Math.max(0, choose(5) - 2), isCaught: depth === 1 && choose(2) === 0 }
   if (kind < 8) return { ...own, is: 'sleep' }
   // A step of another branch would count as compensation, after which a retry does not call the child again.
   const fails = (['never', 'never', 'caught', depth === 1 ? 'retried' : 'never'] as const)[choose(4)]!
