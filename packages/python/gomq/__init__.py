@@ -6,7 +6,7 @@ jobs in child processes. `Queue.add` enqueues any value.
 
 from . import testing
 from ._async import AsyncClient, AsyncQueue, connect_async
-from ._async_handle import AsyncJobHandle
+from ._async_handle import AsyncFoundJob, AsyncJobHandle
 from ._client import Client, connect
 from ._current import current_job
 from ._errors import (
@@ -20,6 +20,7 @@ from ._errors import (
     WaitTimeoutError,
 )
 from ._filter import JobFilter
+from ._found import FoundJob
 from ._handle import JobHandle, JobStatus, OutputItem
 from ._job import AsyncJob, Handler, Job
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes
@@ -32,10 +33,12 @@ __version__ = '0.3.0'
 
 __all__ = [
     'AsyncClient',
+    'AsyncFoundJob',
     'AsyncJob',
     'AsyncJobHandle',
     'AsyncQueue',
     'Client',
+    'FoundJob',
     'GomqError',
     'Handler',
     'InvalidValueError',

@@ -8,7 +8,7 @@ import ssl
 from collections.abc import AsyncIterator, Iterable
 from typing import TYPE_CHECKING
 
-from ._async_handle import AsyncJobHandle, add_async, in_thread
+from ._async_handle import AsyncFoundJob, AsyncJobHandle, add_async, in_thread
 from ._client import Client, connect
 from ._filter import JobFilter, filter_fields
 from ._handle import deadline_in
@@ -88,6 +88,10 @@ class AsyncQueue:
     def job(self, id: str) -> AsyncJobHandle:
         """See `Queue.job`."""
         return AsyncJobHandle(self._queue.job(id))
+
+    def find(self, name: str) -> AsyncFoundJob:
+        """See `Queue.find`."""
+        return AsyncFoundJob(self._queue, self._queue.find(name))
 
     async def jobs(
         self, *, states: Iterable[str] | None = None, **conditions: Unpack[JobFilter]

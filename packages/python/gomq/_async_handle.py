@@ -6,10 +6,12 @@ import contextlib
 from collections.abc import AsyncIterator, Callable
 from typing import TYPE_CHECKING, Generic, TypeVar
 
+from ._found import FoundJob
 from ._handle import JobHandle, JobStatus, OutputItem, Wait
 from ._options import NewJob
 from ._producer import Producer
 from ._results import Result_co
+from ._values import snapshot
 
 if TYPE_CHECKING:
     from ._dispatcher import Dispatcher
@@ -62,6 +64,26 @@ class AsyncJobHandle(Generic[Result_co]):
     async def _finish_in_test(self) -> None:
         if stand_in := self._job._transport.stand_in():
             await stand_in.finish(self.id)
+
+
+class AsyncFoundJob:
+    """Like `FoundJob`. Get it from `AsyncQueue.find`."""
+
+    def __init__(self, queue: Producer, job: FoundJob) -> None:
+        self._queue, self._job = queue, job
+
+    async def status(self) -> JobStatus:
+        """See `FoundJob.status`."""
+        return await in_thread(self._queue, self._job.status)
+
+    async def cancel(self, *, children: bool = False) -> bool:
+        """See `JobHandle.cancel`."""
+        return await in_thread(self._queue, lambda: self._job.cancel(children=children))
+
+    async def complete(self, result: object = None) -> None:
+        """See `JobHandle.complete`."""
+        copy = snapshot(result, 'the result')
+        await in_thread(self._queue, lambda: self._job.complete(copy))
 
 
 async def in_thread(caller: Producer | JobHandle, call: Callable[[], _Answer]) -> _Answer:

@@ -32,6 +32,7 @@ from ._messages import (
     Signalled,
     Start,
     Stop,
+    StoreError,
     StoreStep,
     Suspend,
     ToChild,
@@ -304,6 +305,9 @@ class Attempt:
                 self._begin_step()
             case StoreStep():
                 return self._store_step(request)
+            case StoreError(name, thrown):
+                self._check_undecided()
+                self._request_steps('jobs/steps', {**self._step_counters(), 'name': name, 'thrown': thrown})
         return None
 
     def _flush(self) -> None:
@@ -331,8 +335,7 @@ class Attempt:
 
     def _store_step(self, step: StoreStep) -> Any:
         self._flush()
-        fields = {'sequence': self._sequence, 'resultBytes': self._result_bytes}
-        own = {**fields, 'name': step.name, 'durationMs': step.duration_ms}
+        own = {**self._step_counters(), 'name': step.name, 'durationMs': step.duration_ms}
         if isinstance(result := step.result, bytes):
             try:
                 return self._request_steps('jobs/steps', own, result)
@@ -342,6 +345,9 @@ class Attempt:
         return self._request_steps(
             'jobs/steps', {**own, 'resultError': result.message[:_ERROR_LENGTH_MAX], 'code': result.code}
         )
+
+    def _step_counters(self) -> dict[str, object]:
+        return {'sequence': self._sequence, 'resultBytes': self._result_bytes}
 
     def _request_steps(self, path: str, fields: Mapping[str, object], result: bytes | None = None) -> Any:
         body = request_body({'id': self.id, 'receipt': self.receipt, **fields}, result=result)

@@ -169,6 +169,7 @@ class BaseJob(Generic[_Done, _Value]):
             children=encode([job._item(queue=job.queue) for job in new], 'the list of children'),
             checkpoint=None if checkpoint is None else encode(self._checked(checkpoint)),
         )
+        self._steps.handle_decision()
         return self._save(terms)
 
     def postpone(self, *, delay_ms: float | timedelta, whole_queue: bool = False, whole_tenant: bool = False) -> _Done:
@@ -202,6 +203,8 @@ class BaseJob(Generic[_Done, _Value]):
         raise NotImplementedError
 
     def _tell(self, report: Report) -> _Done:
+        if isinstance(report, Decision):
+            self._steps.handle_decision()
         # The first decision counts, and the suspension for a call is sent only when the handler has ended.
         if not (isinstance(report, Decision) and self._steps.suspends):
             self._parent.tell(self._receipt, report)

@@ -164,7 +164,7 @@ class Memory:
         for wait in waits:
             ids = [each if isinstance(each, str) else self.add(each)['id'] for each in wait.get('children', [])]
             step = {'name': wait['name'], 'kind': 'call' if ids else 'sleep', 'children': ids}
-            stored.steps.append({**step, 'results': [], 'failure': None})
+            stored.steps.append({**step, 'results': [], 'failure': None, 'thrown': None})
             after += [*([self.add(wait['notify'])['id']] if 'notify' in wait else []), *ids]
         return after
 
@@ -211,7 +211,11 @@ def stored_step(name: str, result: bytes | GomqError) -> dict[str, Any]:
         if isinstance(result, bytes)
         else {'result': None, 'code': result.code, 'error': result.message}
     )
-    return {'name': name, 'kind': 'step', 'results': [stored], 'children': [], 'failure': None}
+    return {'name': name, 'kind': 'step', 'results': [stored], 'children': [], 'failure': None, 'thrown': None}
+
+
+def stored_error(name: str, thrown: Mapping[str, object]) -> dict[str, Any]:
+    return {'name': name, 'kind': 'step', 'results': [], 'children': [], 'failure': None, 'thrown': thrown}
 
 
 def failure_of_call(name: str, code: str, reason: str | None) -> dict[str, Any]:

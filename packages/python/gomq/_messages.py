@@ -87,7 +87,15 @@ class StoreStep:
     duration_ms: int
 
 
-Request = Flush | SaveCheckpoint | Suspend | ReadChildren | ResumeSteps | BeginStep | StoreStep
+@dataclass
+class StoreError:
+    """The error of a step, which the handler has caught before it went on."""
+
+    name: str
+    thrown: Mapping[str, object]
+
+
+Request = Flush | SaveCheckpoint | Suspend | ReadChildren | ResumeSteps | BeginStep | StoreStep | StoreError
 
 # From the child
 

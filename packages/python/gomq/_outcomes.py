@@ -24,7 +24,7 @@ def failure_of(error: BaseException, final: Collection[BaseException] = ()) -> O
     chain = [error]
     while len(chain) <= _CAUSES_MAX and (cause := _cause_of(chain[-1])) is not None:
         chain.append(cause)
-    code = _attribute_of(error, 'code')
+    code = attribute_of(error, 'code')
     return {
         'outcome': 'dead' if any(each is refusal for each in chain for refusal in final) else 'retry',
         'reason': _line_of(error)[:_REASON_LENGTH_MAX],
@@ -66,22 +66,25 @@ def _is_library(path: str) -> bool:
 
 def _cause_of(error: BaseException) -> BaseException | None:
     # The errors of a task group are in a list.
-    grouped = _attribute_of(error, 'exceptions')
+    grouped = attribute_of(error, 'exceptions')
     if isinstance(grouped, tuple) and grouped and isinstance(grouped[0], BaseException):
         return grouped[0]
     return error.__cause__ if error.__suppress_context__ else error.__context__
 
 
-def _attribute_of(error: BaseException, name: str) -> object:
+def attribute_of(error: BaseException, name: str) -> object:
     try:
         return getattr(error, name)
     except Exception:
         return None
 
 
-def _line_of(error: BaseException) -> str:
+def text_of(error: BaseException) -> str:
     try:
-        text = str(error)
+        return str(error)
     except Exception:
-        text = ''
-    return f'{type(error).__name__}: {text}' if text else type(error).__name__
+        return ''
+
+
+def _line_of(error: BaseException) -> str:
+    return f'{type(error).__name__}: {text}' if (text := text_of(error)) else type(error).__name__

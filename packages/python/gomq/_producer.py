@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from ._errors import GomqError
 from ._filter import JobFilter, filter_fields
+from ._found import FoundJob
 from ._handle import JobHandle, deadline_in
 from ._options import (
     JobOptions,
@@ -61,6 +62,11 @@ class Producer:
     def job(self, id: str) -> JobHandle:
         """Returns the job with this id, without asking the broker."""
         return JobHandle(self._transport, self._timeout, id)
+
+    def find(self, name: str) -> FoundJob:
+        """Returns the newest job with this `unique` name, without asking the broker."""
+        query = {'queue': self.name, 'name': name, 'valueLength': 1}
+        return FoundJob(lambda: self.job(self._read('jobs', query)['id']))
 
     def jobs(self, *, states: Iterable[str] | None = None, **conditions: Unpack[JobFilter]) -> Iterator[JobHandle]:
         """Yields the matching jobs, the oldest first. It asks the broker page by page."""

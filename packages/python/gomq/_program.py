@@ -66,6 +66,9 @@ class Program:
 
     async def call_async(self, job: AsyncJob, watch: contextlib.AbstractContextManager[None] = _UNWATCHED) -> object:
         """Like `call`."""
+        import asyncio
+
+        job._steps.handler_task = asyncio.current_task()
         async with AtExit(job._steps.suspend), contextlib.AsyncExitStack() as stack:
             stack.enter_context(as_current(job))
             if isinstance(manager := self._around(job), contextlib.AbstractAsyncContextManager):

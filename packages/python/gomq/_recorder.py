@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, TypedDict
 
 from ._errors import JobStopped
-from ._memory import Enqueued, stored_step
+from ._memory import Enqueued, stored_error, stored_step
 from ._messages import (
     BeginStep,
     Charge,
@@ -23,6 +23,7 @@ from ._messages import (
     Request,
     ResumeSteps,
     SaveCheckpoint,
+    StoreError,
     StoreStep,
     Suspend,
 )
@@ -141,7 +142,7 @@ class Recorder:
         match request:
             case SaveCheckpoint(checkpoint):
                 self.run.checkpoint = json.loads(checkpoint)
-            case Suspend() | BeginStep() if self.run.outcome != 'done':
+            case Suspend() | BeginStep() | StoreError() if self.run.outcome != 'done':
                 answer.set_exception(JobStopped('the attempt has an outcome already'))
             case Suspend({'onChildFailure': 'fail'}, steps=bytes()):
                 # The error of the call reaches the test.
@@ -152,6 +153,9 @@ class Recorder:
                 self.run.steps.append(name)
                 self.new_steps.append(stored_step(name, result))
                 answer.set_result(stored_step(name, result)['results'][0])
+            case StoreError(name, thrown):
+                self.run.steps.append(name)
+                self.new_steps.append(stored_error(name, thrown))
             case Suspend():
                 self._suspend(request)
             case ReadChildren():

@@ -32,8 +32,13 @@ class PlainSteps(Steps):
         self.handler_thread = 0
         # The thread of each step that has not ended.
         self._threads: list[int] = []
+        self._has_other_threads = False
 
     def run(self, step: Coroutine[Any, Any, _Result]) -> _Result:
+        if not (is_handler := threading.get_ident() == self.handler_thread):
+            self._has_other_threads = True
+        # The thread of a pool goes on with other work after an error, so only an `except` block counts there.
+        self._errors.handle_taken(lambda _: is_handler)
         self._threads.append(threading.get_ident())
         try:
             return _finish(step)
@@ -50,11 +55,14 @@ class PlainSteps(Steps):
         return returned
 
     async def _let_others_run(self) -> None:
-        """The handler's own thread does not wait, because most handlers have no other."""
+        """Most handlers have one thread, and need not wait."""
         count = None
-        while threading.get_ident() != self.handler_thread and count != self._asked_count:
+        while self._has_other_threads and count != self._asked_count:
             count = self._answered_count
             time.sleep(_QUIET_SECONDS)
+
+    def _branch_of_step(self) -> object:
+        return threading.get_ident()
 
     async def _end_steps(self) -> None:
         self._has_ended = True
@@ -67,21 +75,27 @@ class AsyncSteps(Steps):
 
     def __init__(self, parent: Parent, receipt: str, stop: Stop, refusals: list[BaseException]) -> None:
         super().__init__(parent, receipt, stop, refusals)
-        self._open: set[asyncio.Task[Any]] = set()
+        self.handler_task: object = None
+        # Each step that has not ended, with the task that has taken it.
+        self._open: dict[asyncio.Task[Any], object] = {}
+        # The calls and sleeps that wait for the other branches.
+        self._idle: set[object] = set()
         self._unawaited: dict[asyncio.Task[Any], None] = {}
         self._failed_count = 0
 
     def run(self, step: Coroutine[Any, Any, _Result]) -> Coroutine[Any, Any, _Result]:
         import asyncio
 
+        caller = asyncio.current_task()
+        self._errors.handle_taken(lambda branch: caller in (branch, self.handler_task))
         task = asyncio.create_task(step)
-        self._open.add(task)
+        self._open[task] = caller
         self._unawaited[task] = None
         task.add_done_callback(self._handle_ended)
         return self._join(task, self._failed_count)
 
     def _handle_ended(self, task: asyncio.Task[Any]) -> None:
-        self._open.discard(task)
+        del self._open[task]
         self._failed_count += _error_of(task) is not None
 
     async def _join(self, task: asyncio.Task[_Result], failed_count: int) -> _Result:
@@ -92,7 +106,7 @@ class AsyncSteps(Steps):
             await asyncio.wait([task])
         except asyncio.CancelledError:
             # When a step raises, a task group cancels the others. Their work must be stored all the same.
-            if self._stop.is_requested or self._failed_count == failed_count:
+            if self._stop.is_requested or self._failed_count == failed_count or task in self._idle:
                 task.cancel()
             await asyncio.wait([task])
             raise
@@ -112,6 +126,18 @@ class AsyncSteps(Steps):
             count = self._answered_count
             for _ in range(_QUIET_ROUNDS):
                 await asyncio.sleep(0)
+
+    async def _until_idle(self) -> None:
+        import asyncio
+
+        self._idle.add(asyncio.current_task())
+        await super()._until_idle()
+
+    def _branch_of_step(self) -> object:
+        import asyncio
+
+        # A task factory may run a step eagerly, before it is noted.
+        return self._open.get(task) if (task := asyncio.current_task()) else None
 
     async def _end_steps(self) -> BaseException | None:
         import asyncio

@@ -11,11 +11,12 @@ from ._capture import Capture, FakeBroker
 from ._errors import GomqError
 from ._handle import JobStatus
 from ._job import Handlers
-from ._memory import Enqueued, Memory, failure_of_call, stored_step
+from ._memory import Enqueued, Memory, failure_of_call, stored_error, stored_step
 from ._program import Around, Program
 from ._recorder import Child, JobFields, Recorder, Run
 from ._results import NoResult
 from ._stand_in import current_stand_in, standing_in
+from ._step_errors import thrown_of
 from ._task import Task
 from ._values import encode
 
@@ -60,7 +61,7 @@ def run(
         handler: A task, or what `Queue.work` takes.
         value: The job's payload. For a task, a dict of its arguments.
         steps: By name, the results of the steps, calls and sleeps that earlier runs have stored. For a call that has
-            failed, give a `JobDeadError`.
+            failed, give a `JobDeadError`. For a step whose error the handler has caught, give that exception.
         results: For `job.results()`: the result of each child, or a `JobStatus` for one that has failed.
         around: As for `work`.
     """
@@ -106,6 +107,8 @@ def _attempt_of(
 def _step_of(name: str, result: object) -> dict[str, Any]:
     if isinstance(result, GomqError):
         return {**stored_step(name, b'null'), 'failure': failure_of_call(name, result.code, result.message)}
+    if isinstance(result, Exception):
+        return stored_error(name, thrown_of(result, 1))
     return stored_step(name, encode(result, f'the result of the step {name!r}', takes_bytes=True))
 
 

@@ -156,6 +156,166 @@ class Calls(unittest.TestCase):
         self.assertEqual((first, sorted(calls)), ('slow', ['a', 'b', 'c']))
 
 
+class Declined(Exception):
+    def __init__(self, card, reason):
+        self.card, self.reason, self.code = card, reason, 'DECLINED'
+
+    def __str__(self):
+        return f'{self.card}: {self.reason}'
+
+
+def decline():
+    raise Declined(7, 'no money')
+
+
+def result_of(handler):
+    """Runs a job to its end."""
+    with capture({'flows': handler}):
+        return flows.add(None).result()
+
+
+class Errors(unittest.TestCase):
+    def test_a_caught_error_comes_again_with_its_class_message_and_code(self):
+        tries = [decline, str]
+
+        def handler(job):
+            try:
+                return job.step('charge', tries.pop(0))
+            except Declined as error:
+                job.sleep('wait', DAY)
+                return [str(error), error.code]
+
+        self.assertEqual(result_of(handler), ['7: no money', 'DECLINED'])
+
+    def test_a_class_that_no_imported_module_has_comes_as_a_gomq_error(self):
+        for module, name in (('this', 'Lost'), ('os', 'system'), ('builtins', 'SystemExit'), (__name__, 'a.<locals>')):
+            error = type(name, (Exception,), {'__module__': module})('gone')
+            with self.assertRaisesRegex(gomq.GomqError, f'{name}: gone'):
+                run(lambda job: job.step('charge', self.fail), steps={'charge': error})
+        self.assertNotIn('this', sys.modules)
+
+    def test_a_loop_that_sleeps_between_the_tries_of_a_step_makes_each_try_once(self):
+        tries = [decline, decline, decline, int]
+
+        async def handler(job):
+            for index in range(9):
+                with contextlib.suppress(Declined):
+                    return await job.step('pay', lambda: tries.pop(0)())
+                await job.sleep(f'back off {index}', DAY)
+
+        self.assertEqual((result_of(handler), tries), (0, []))
+
+    def test_the_next_item_of_a_pool_or_a_semaphore_does_not_count_as_catching(self):
+        def plain(job):
+            with ThreadPoolExecutor(1) as pool:
+                pool.submit(job.step, 'bad', decline)
+                pool.submit(job.step, 'good', int)
+
+        async def limited(job):
+            slot = asyncio.Semaphore()
+
+            async def branch(name, function):
+                async with slot:
+                    await job.step(name, function)
+
+            await asyncio.gather(branch('bad', decline), branch('good', int), return_exceptions=True)
+
+        self.assertEqual([run(plain).steps, run(limited).steps], [['good'], ['good']])
+
+    def test_each_branch_may_catch_an_error(self):
+        def in_thread(job):
+            try:
+                job.step('bad', decline)
+            except Declined:
+                job.step('undo', int)
+
+        async def in_task(job):
+            with contextlib.suppress(Declined):
+                await job.step('bad', decline)
+            await job.step('undo', int)
+
+        async def branching(job):
+            await asyncio.create_task(in_task(job))
+
+        async def joining(job):
+            async def branch():
+                await job.step('bad', decline)
+
+            await asyncio.gather(branch(), return_exceptions=True)
+            await job.step('undo', int)
+
+        for handler in (lambda job: ThreadPoolExecutor().submit(in_thread, job).result(), branching, joining):
+            self.assertEqual(run(handler).steps, ['bad', 'undo'])
+
+    def test_a_step_that_decides_is_not_stored_and_ends_the_run(self):
+        for decide, outcome in (
+            (lambda job: job.postpone(delay_ms=1), 'postponed'),
+            (lambda job: job.nack(), 'failed'),
+            (lambda job: job.fail('no'), 'dead'),
+            (lambda job: job.suspend(children=[refuse.prepare()]), 'suspended'),
+        ):
+            done = run(lambda job, decide=decide: [job.step('charge', decide, job), self.fail()])
+            self.assertEqual((done.outcome, done.steps), (outcome, []))
+
+    def test_a_step_that_raises_beside_a_sleep_fails_the_attempt(self):
+        async def late():
+            await asyncio.sleep(0.02)
+            decline()
+
+        async def gathered(job):
+            await asyncio.gather(job.sleep('wait', DAY), job.step('pay', late))
+
+        async def wrapped(job):
+            try:
+                await gathered(job)
+            except Declined as error:
+                raise Declined(error.card, 'another error') from None
+
+        def plain(job):
+            with ThreadPoolExecutor() as pool:
+                pool.submit(job.sleep, 'wait', DAY)
+                job.step('pay', lambda: time.sleep(0.02) or decline())
+
+        for handler in (gathered, wrapped, plain):
+            with self.assertRaises(Declined):
+                run(handler)
+
+    @unittest.skipIf(sys.version_info < (3, 11), 'it has no TaskGroup')
+    def test_a_task_group_that_fails_gives_up_its_sleep(self):
+        async def handler(job):
+            try:
+                async with asyncio.TaskGroup() as group:
+                    group.create_task(job.sleep('wait', DAY))
+                    group.create_task(job.step('pay', decline))
+            except Exception:
+                await job.step('undo', int)
+                await job.sleep('cool off', DAY)
+
+        self.assertEqual(run(handler).steps, ['pay', 'undo', 'cool off'])
+
+    def test_each_branch_gets_as_far_as_its_sleep_unless_one_decides(self):
+        async def handler(job):
+            async def branch():
+                for name in 'ab':
+                    await job.step(name, asyncio.sleep, 0.02)
+                await (job.fail('fraud') if job.value else job.sleep('late', DAY))
+
+            await asyncio.gather(job.sleep('early', DAY), branch())
+
+        self.assertEqual(run(handler).steps, ['a', 'b', 'early', 'late'])
+        self.assertEqual(run(handler, True).outcome, 'dead')
+
+
+class Found(unittest.TestCase):
+    def test_a_job_is_found_by_its_unique_name(self):
+        with capture():
+            first, second = flows.add(1, unique='first'), flows.add(2, unique='second')
+            flows.find('first').complete('yes')
+            found = gomq.connect_async('http://127.0.0.1:1').queue('flows').find('second')
+            self.assertTrue(asyncio.run(found.cancel()))
+            self.assertEqual((first.result(), asyncio.run(found.status()).id), ('yes', second.id))
+
+
 class Async(unittest.TestCase):
     def test_gathered_branches_make_one_suspension_however_many_stored_steps_each_has(self):
         async def handler(job):

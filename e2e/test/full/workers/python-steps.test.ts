@@ -184,3 +184,57 @@ test('a job is dead at once if it lacks exclusive, or has lost the child of a ca
   for (const job of [keyed, lost]) await reaches(job, { state: 'dead', attempt: 1 })
   expect(notes()).toEqual([])
 })
+
+test.for(BOTH)('a %s gets a caught error again, and is dead at once if it raises that on', async (how) => {
+  const { queue, start, notes } = await stepScene(
+    how,
+    `
+    def charge():
+        if job.postponements == 0: return job.postpone(delay_ms=1)
+        raise KeyError(note('declined'))
+    try:
+        await job.step('charge', charge)
+    except KeyError:
+        await job.step('release', note, 'release')
+        await job.sleep('nap', timedelta(milliseconds=1))
+        raise`,
+  )
+  start()
+  const job = await queue.add(1, AGAIN)
+  await expect(job.result()).rejects.toThrow("KeyError: 'declined'")
+  expect([(await job.status()).attempt, notes()]).toEqual([1, ['declined', 'release']])
+  expect(await job.steps()).toMatchObject([{ name: 'charge', error: "'declined'" }, { name: 'release' }, {}])
+})
+
+test.for(BOTH)('a wait inside a step, and a wrong time or child, make the job of a %s dead at once', async (how) => {
+  const { queue, start } = await stepScene(
+    how,
+    `
+    ${how} outer():
+        try: await job.sleep('inner', timedelta(days=1))
+        except Exception: return 'fallback'
+    if job.value == 'inside the step': await job.step('outer', outer)
+    if job.value == 'the time of a sleep': await job.sleep('nap', 5)
+    if job.value == 'is not a job': await job.call('child', 5)`,
+  )
+  start()
+  for (const fault of ['inside the step', 'the time of a sleep', 'is not a job']) {
+    const job = await queue.add(fault, AGAIN)
+    await expect(job.result()).rejects.toThrow(fault)
+    expect([(await job.status()).attempt, await job.steps()]).toEqual([1, []])
+  }
+})
+
+test.for(BOTH)('a Python %s answers an approval by its name', async (how) => {
+  const { queue, doubles, start } = await stepScene(
+    how,
+    `
+    approvals = gomq.${how === 'def' ? 'connect' : 'connect_async'}('${broker.httpUrl}').queue(doubles.name)
+    try: await approvals.find('order-8').complete('yes')
+    except gomq.GomqError as error: await approvals.find('order-7').complete(error.code)`,
+  )
+  const approval = await doubles.add(1, { unique: 'order-7', delayMs: 10 ** 8 })
+  await queue.add(1)
+  start()
+  expect(await approval.result()).toBe('NO_SUCH_JOB')
+})

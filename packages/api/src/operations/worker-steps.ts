@@ -1,7 +1,7 @@
-import { GROUP_REASON_LENGTH_MAX, JOB_STEP_RESULTS_BYTES_MAX } from '@gomq/protocol'
-import { anyValue, oneOf, text, wholeNumber } from '../field.js'
+import { GROUP_REASON_LENGTH_MAX, JOB_NAME_BYTES_MAX, JOB_STEP_RESULTS_BYTES_MAX } from '@gomq/protocol'
+import { anyValue, oneOf, required, text, wholeNumber } from '../field.js'
 import type { Operation } from '../operation.js'
-import { STEP_NAME } from '../parts/step-waits.js'
+import { objectOf, STEP_NAME } from '../parts/step-waits.js'
 import { count, list, literal, nullable, object, type Shapes, string } from '../shape.js'
 import { writeJobOutput } from './job-output.js'
 
@@ -23,18 +23,31 @@ interface CallFailure {
   readonly childCode: string | null
 }
 
+/** The error of a step's function, which the handler has caught before it went on. */
+interface ThrownError {
+  readonly name: string
+  readonly message: string
+  readonly code: string | null
+  readonly times: number
+}
+
 interface ResumedStep {
   readonly name: string
   readonly kind: 'step' | 'call' | 'sleep'
   readonly results: readonly StoredResult[]
   readonly children: readonly string[]
   readonly failure: CallFailure | null
+  readonly thrown: ThrownError | null
 }
 
 interface ResumedSteps {
   readonly steps: readonly ResumedStep[]
   readonly stepsLeft: number
   readonly resultBytes: number
+}
+
+interface NewError extends Omit<ThrownError, 'code'> {
+  readonly code?: string | undefined
 }
 
 interface NewStep extends HeldJob {
@@ -44,6 +57,7 @@ interface NewStep extends HeldJob {
   readonly result?: unknown
   readonly resultError?: string | undefined
   readonly code?: 'INVALID_ARGUMENT' | 'MESSAGE_TOO_LARGE' | undefined
+  readonly thrown?: NewError | undefined
   readonly durationMs?: number | undefined
 }
 
@@ -72,7 +86,7 @@ export const resumeJobSteps: Operation<HeldJob, ResumedSteps> = {
   input: { id, receipt },
   example: '{"id": ..., "receipt": ...}',
   answer: {
-    description: 'The handler takes none of these steps again.',
+    description: 'The handler takes none of these steps again, except for a further try of one with `thrown`.',
     shape: object<ResumedSteps>({
       steps: list(
         object<ResumedStep>({
@@ -88,6 +102,17 @@ export const resumeJobSteps: Operation<HeldJob, ResumedSteps> = {
                 childCode: nullable(string("The `code` of the child's error.")),
               },
               'Set if a call has no results.',
+            ),
+          ),
+          thrown: nullable(
+            object<ThrownError>(
+              {
+                name: string(),
+                message: string(),
+                code: nullable(string()),
+                times: count('So many tries of the step in this run get the error. A further one runs.'),
+              },
+              'Set if the step is not done, and has no result: an earlier run has caught this error, and gone on.',
             ),
           ),
         }),
@@ -114,6 +139,17 @@ export const storeJobStep: Operation<NewStep, StoredStep> = {
     result: anyValue('What the step has returned, as any JSON value.'),
     resultError: text(GROUP_REASON_LENGTH_MAX, 'In place of `result`: why the worker cannot send it.'),
     code: oneOf(['INVALID_ARGUMENT', 'MESSAGE_TOO_LARGE'], 'The code of `resultError`.', 'INVALID_ARGUMENT'),
+    thrown: objectOf<NewError>(
+      {
+        name: required(text(JOB_NAME_BYTES_MAX, 'The type of the error.')),
+        message: required(text(GROUP_REASON_LENGTH_MAX, 'Its message.')),
+        code: text(JOB_NAME_BYTES_MAX, 'Its code.'),
+        times: required(
+          wholeNumber(1, 2 ** 32, 'How many tries of this step have failed, with those that were stored.'),
+        ),
+      },
+      'In place of `result`: the error of the step. Store it only if the handler has caught it, before its next step, call or sleep.',
+    ),
     durationMs: wholeNumber(0, 2 ** 32, 'For how long the step has run.'),
   },
   example: '{"id": ..., "receipt": ..., "sequence": 0, "name": ..., "result": ...}',

@@ -47,7 +47,8 @@ export const STEP_WAITS: Field<readonly StepWait[]> = listOf(
   'The calls and sleeps of a handler with named steps. Each has a `name`. A sleep has `delayMs` or `deliverAt`. A call has `children`, which are ids or new jobs, and may have a further job in `notify`. A new job may have `settings`, and an `id` that the worker has chosen.',
 )
 
-function objectOf<T>(fields: Fields<T>, description: string): Field<T> {
+/** A JSON object with these fields. */
+export function objectOf<T>(fields: Fields<T>, description: string): Field<T> {
   return {
     schema: { ...bodySchema(fields), description },
     parse: (value, name, nowMs) =>

@@ -45,8 +45,9 @@ export function workerStepHandlers(
       }
     },
     storeJobStep: async (input, caller) => {
-      const { name, result: value, resultError, code, sequence, resultBytes = 0, durationMs = 0 } = input
-      if (resultError !== undefined && value !== undefined) refuse('send result or resultError, not both')
+      const { name, result: value, resultError, code, thrown, sequence, resultBytes = 0, durationMs = 0 } = input
+      if ([value, resultError, thrown].filter((each) => each !== undefined).length > 1)
+        refuse('send only one of result, resultError and thrown')
       const packed =
         value === undefined
           ? {
@@ -58,12 +59,8 @@ export function workerStepHandlers(
       // The worker carries the sum, so that a resent step does not count against itself.
       const result = withinStepBytes(packed, resultBytes)
       const startedMs = Math.max(0, Math.floor(broker.nowMs()) - durationMs)
-      await storeStep(
-        broker,
-        input,
-        encodeStep({ name, kind: 'step', startedMs, durationMs, results: [result] }),
-        caller,
-      )
+      const end = thrown === undefined ? { results: [result] } : { thrown: { ...thrown, code: thrown.code ?? null } }
+      await storeStep(broker, input, encodeStep({ name, kind: 'step', startedMs, durationMs, ...end }), caller)
       return { ...resultJson(result), sequence: sequence + 1, resultBytes: resultBytes + (result.value?.length ?? 0) }
     },
   }
@@ -83,12 +80,19 @@ function storeStep(
 }
 
 function resumedJson(step: Step, stored: StoredSteps): AnswerOf<'resumeJobSteps'>['steps'][number] {
-  const { name, kind, failure } = step
+  const { name, kind, failure, thrown = null } = step
   const children = step.children.filter(Boolean)
   const results = failure === null ? stored.resultsOf(step) : undefined
-  if (results !== undefined) return { name, kind, results: results.map(resultJson), children, failure: null }
+  if (results !== undefined) return { name, kind, results: results.map(resultJson), children, failure: null, thrown }
   const { code, message } = failure === null ? lostChild(name) : errorOfCall(name, failure)
-  return { name, kind, results: [], children, failure: { code, error: message, childCode: failure?.code ?? null } }
+  return {
+    name,
+    kind,
+    results: [],
+    children,
+    failure: { code, error: message, childCode: failure?.code ?? null },
+    thrown,
+  }
 }
 
 function resultJson({ value, code, error }: PackedResult) {

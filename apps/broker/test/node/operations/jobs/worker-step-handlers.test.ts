@@ -48,6 +48,18 @@ test('a step counts even if its result is too large, is one too many, or was not
   expect(await resume(first)).toMatchObject({ steps: results.map((result) => ({ results: [result] })) })
 })
 
+test('a step with a stored error is not done, until a further try replaces it', async () => {
+  const { first, read, resume, store } = await stepScene()
+  const thrown = { name: 'Declined', message: 'no money', times: 2 }
+  for (const wrong of [{ thrown, result: 1 }, { thrown: { ...thrown, times: 0 } }, { thrown: { times: 1 } }])
+    expect(await store(first, 0, { name: 'pay', ...wrong })).toMatchObject({ code: 'INVALID_ARGUMENT' })
+  for (const _ of [1, 2]) expect(await store(first, 0, { name: 'pay', thrown })).toMatchObject({ sequence: 1 })
+  expect(await resume(first)).toMatchObject({ steps: [{ results: [], thrown: { ...thrown, code: null } }] })
+  expect(await read(`/v1/jobs/steps?id=${first['id']}`)).toMatchObject({ steps: [{ error: 'no money' }] })
+  await store(first, 1, { name: 'pay', result: 7 })
+  expect(await resume(first)).toMatchObject({ steps: [{ results: [{ result: 7 }], thrown: null }] })
+})
+
 test('the integers of a step keep their digits, and are numbers on request', async () => {
   const { broker, first, resume } = await stepScene()
   const body = `{"id":"${first['id']}","receipt":"${first['receipt']}","sequence":0,"name":"a","exactIntegers":true,"result":[9007199254740993]}`
