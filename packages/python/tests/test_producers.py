@@ -181,11 +181,11 @@ class ProducerTest(unittest.TestCase):
 class AsyncProducerTest(unittest.IsolatedAsyncioTestCase):
     def test_it_has_the_calls_of_the_blocking_producer(self):
         def calls_of(kind):
-            names = [name for name in vars(kind) if name[0] != '_' and name not in ('task', 'work')]
+            names = [name for name in dir(kind) if name[0] != '_' and name not in ('task', 'work')]
             return {name: inspect.signature(getattr(kind, name)).parameters for name in names}
 
         self.assertEqual(inspect.signature(gomq.connect_async).parameters, inspect.signature(gomq.connect).parameters)
-        for kind in (gomq.Client, gomq.Queue, gomq.JobHandle):
+        for kind in (gomq.Client, gomq.Queue, gomq.JobHandle, gomq.FoundJob):
             self.assertEqual(calls_of(getattr(gomq, f'Async{kind.__name__}')), calls_of(kind))
 
     @needs_broker
