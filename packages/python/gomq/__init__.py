@@ -10,20 +10,22 @@ from ._async_handle import AsyncFoundJob, AsyncJobHandle
 from ._client import Client, connect
 from ._current import current_job
 from ._errors import (
+    FailJob,
     GomqError,
     InvalidValueError,
     JobCancelledError,
     JobDeadError,
     JobStopped,
     NoRoomError,
+    RetryJob,
     UnavailableError,
     WaitTimeoutError,
 )
 from ._filter import JobFilter
 from ._found import FoundJob
-from ._handle import JobHandle, JobStatus, OutputItem
+from ._handle import JobHandle, JobStatus, OutputItem, Step
 from ._job import AsyncJob, Handler, Job
-from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes
+from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes, TaskOptions
 from ._schedules import Schedule
 from ._task import Queue, Task
 from ._tenants import Tenant, TenantChange
@@ -39,6 +41,7 @@ __all__ = [
     'AsyncQueue',
     'Client',
     'FoundJob',
+    'FailJob',
     'GomqError',
     'Handler',
     'InvalidValueError',
@@ -55,10 +58,13 @@ __all__ = [
     'OutputItem',
     'Queue',
     'QueueSettings',
+    'RetryJob',
     'Schedule',
     'ScheduleTimes',
     'ScheduledJobOptions',
+    'Step',
     'Task',
+    'TaskOptions',
     'Tenant',
     'TenantChange',
     'UnavailableError',

@@ -73,9 +73,13 @@ class Arguments:
         return payload
 
     def call_of(self, job: BaseJob[Any]) -> inspect.BoundArguments:
-        """Raises InvalidValueError, which makes the job dead, if its payload does not fit."""
-        with job._noting_refusal():
+        """Raises InvalidValueError if the job's payload does not fit."""
+        try:
             arguments = self._arguments_in({} if job.value is None else job.value, job._has_bytes)
+        except InvalidValueError:
+            # The job may be of a newer deployment, whose workers can run it.
+            job._retry_for = None
+            raise
         if self.takes_job:
             arguments[next(iter(self._whole.parameters))] = job
         call = self._whole.bind_partial()
@@ -130,7 +134,7 @@ class Arguments:
 
 
 def restore_value(job: BaseJob[Any], handler: Callable[..., object]) -> None:
-    """Makes `job.value` an `Order` for a handler that takes a `Job[Order]`. Raises as `Arguments.call_of` does.
+    """Makes `job.value` an `Order` for a handler that takes a `Job[Order]`. A misfit makes the job dead.
 
     The value stays JSON if only a type checker can evaluate an annotation.
     """

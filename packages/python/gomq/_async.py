@@ -114,6 +114,18 @@ class AsyncQueue:
         """See `Queue.remove`."""
         return await in_thread(self._queue, lambda: self._queue.remove(states=states, **conditions))
 
+    async def retry(self, **conditions: Unpack[JobFilter]) -> int:
+        """See `Queue.retry`."""
+        return await in_thread(self._queue, lambda: self._queue.retry(**conditions))
+
+    async def pause(self) -> None:
+        """See `Queue.pause`."""
+        await in_thread(self._queue, self._queue.pause)
+
+    async def resume(self) -> None:
+        """See `Queue.resume`."""
+        await in_thread(self._queue, self._queue.resume)
+
     async def schedule(
         self, name: str, when: ScheduleTimes, value: object = None, **options: Unpack[ScheduledJobOptions]
     ) -> None:

@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator, Callable
 from typing import TYPE_CHECKING, Generic, TypeVar
 
 from ._found import FoundJob
-from ._handle import JobHandle, JobStatus, OutputItem, Wait
+from ._handle import JobHandle, JobStatus, OutputItem, Step, Wait
 from ._options import NewJob
 from ._producer import Producer
 from ._results import Result_co
@@ -57,6 +57,14 @@ class AsyncJobHandle(Generic[Result_co]):
         """See `JobHandle.complete`."""
         copy = self._job._snapshot(result)
         await in_thread(self._job, lambda: self._job._complete(copy))
+
+    async def retry(self, *, from_step: str | None = None, clear_checkpoint: bool = False) -> None:
+        """See `JobHandle.retry`."""
+        await in_thread(self._job, lambda: self._job.retry(from_step=from_step, clear_checkpoint=clear_checkpoint))
+
+    async def steps(self) -> list[Step]:
+        """See `JobHandle.steps`."""
+        return await in_thread(self._job, self._job.steps)
 
     def _typed(self, result: object) -> Result_co:
         return self._job._typed(result)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import marshal
 import math
 import threading
@@ -18,7 +17,6 @@ from ._messages import (
     Begun,
     Charge,
     Chunk,
-    Death,
     Decision,
     Flush,
     Line,
@@ -100,7 +98,6 @@ class Attempt:
         self._limit_at = self._stop_by = self._stopped_at = math.inf
         self.transport, self._settle, self._is_closing = transport, settle, is_closing
         self.child: Child | None = None
-        self._checkpoint: bytes | None = None
 
         self._changed = threading.Condition()
         self._outbox: deque[bytes | Callable[[], None]] = deque()
@@ -125,15 +122,6 @@ class Attempt:
             child.send(Start(queue_index, marshal.dumps(self._item), self._item.get('permitEnd', math.inf)))
             if self._stop_reason is not None:
                 child.send(Stop(self.receipt, self._stop_reason, interrupts=True))
-
-    def death_of(self, outcome: Outcome) -> Death | None:
-        """None unless the job is dead once the broker has stored this outcome."""
-        is_dead = outcome['outcome'] == 'dead' or self._uses_last_attempt(outcome)
-        if not is_dead or self._item['encoding'] == 'bad':
-            return None
-        item = {**self._item, 'checkpoint': json.loads(self._checkpoint)} if self._checkpoint else self._item
-        reason = outcome.get('reason') or _RUNS_ONCE
-        return Death(self.queue, marshal.dumps(item), str(reason))
 
     def _uses_last_attempt(self, outcome: Outcome) -> bool:
         last = self._item['maxAttempts']
@@ -207,8 +195,9 @@ class Attempt:
 
     def end(self, outcome: Outcome, result: bytes | None = None) -> None:
         """Called once, when the handler has ended."""
-        if outcome['outcome'] == 'dead':
+        if outcome['outcome'] == 'dead' and not outcome.get('isChosen'):
             self._overrule(outcome)
+        outcome = {name: value for name, value in outcome.items() if name != 'isChosen'}
         with self._changed:
             cost = self._take_cost()
 
@@ -319,7 +308,6 @@ class Attempt:
         body = request_body({'id': self.id, **self._holder()}, checkpoint=checkpoint)
         # Without a key, a request that a frozen broker passes on later could replace a newer checkpoint.
         self._request('PUT', 'jobs/update', body, _is_disk_full, is_change=True)
-        self._checkpoint = checkpoint
         if self._is_closing() and not self.runs_once:
             reason = 'the worker is closing; another worker goes on from the checkpoint'
             self.stop(reason, HANDED_OVER, interrupts=False)

@@ -7,7 +7,6 @@ import contextlib
 import contextvars
 import ctypes
 import decimal
-import inspect
 import itertools
 import marshal
 import os
@@ -25,16 +24,14 @@ from multiprocessing.connection import Connection
 from typing import Any
 
 from ._descendants import Descendants
-from ._errors import JobDeadError, JobStopped
+from ._errors import JobStopped
 from ._job import AsyncJob, BaseJob, Job
 from ._loop import SideWork, new_loop, side_work
 from ._messages import (
     Answer,
     Ask,
     Begun,
-    Death,
     End,
-    HookEnded,
     Ping,
     Pong,
     Ready,
@@ -49,8 +46,8 @@ from ._messages import (
     ToParent,
 )
 from ._options import running_job
-from ._outcomes import RETURNED, Outcome, failure_of
-from ._program import OnDead, Program, is_async
+from ._outcomes import RETURNED, Outcome
+from ._program import Program, is_async
 from ._results import NoResult, encoded_result
 from ._stop import listen_for_stops
 from ._transport import log
@@ -59,8 +56,6 @@ _PR_SET_PDEATHSIG = 1
 _SIGNALS = (signal.SIGINT, signal.SIGTERM)
 # A task that could not be cancelled for so long blocks its loop.
 _BLOCKED_SECONDS = 1.0
-# The death of a job may never be stored, as when it is cancelled.
-_LAST_ERRORS_MAX = 1000
 _CHECK_SECONDS = 0.02
 
 # Not empty once a signal has reached this process.
@@ -79,7 +74,6 @@ class Code:
     """
 
     programs: list[tuple[str, Program]]
-    on_dead: OnDead | None
 
 
 def serve(
@@ -140,8 +134,6 @@ class _Child:
         self._functions: dict[str, _FunctionRun] = {}
         self._loop = new_loop(concurrency)
         self._is_ending = False
-        # For `on_dead`, by receipt.
-        self._last_errors: dict[str, BaseException] = {}
         self._are_async = [is_async(each) for _, program in code.programs for each in program.handlers.values()]
 
     def run(self) -> None:
@@ -193,8 +185,6 @@ class _Child:
                 self._calls.pop(number).set_exception(error)
             case Ping():
                 self._handle_ping()
-            case Death():
-                threading.Thread(target=self._job_context().run, args=[self._run_hook, message], daemon=True).start()
 
     def _handle_job(self, queue: str, program: Program, item: dict[str, Any]) -> None:
         self.tell(item['receipt'], Begun())
@@ -292,21 +282,6 @@ class _Child:
         finally:
             del self._tasks[job._receipt]
 
-    def _run_hook(self, death: Death) -> None:
-        """Each call has a new thread, so that it gets no stale connection to a database."""
-        job: Job = Job(self, death.queue, marshal.loads(death.marshalled_item))
-        error = self._last_errors.pop(job._receipt, None) or JobDeadError(death.reason, 'JOB_DEAD')
-        running_job.set(job.id)
-        try:
-            call = self._code.on_dead and self._code.on_dead(job, error)
-            if inspect.iscoroutine(call) and any(self._are_async):
-                asyncio.run_coroutine_threadsafe(call, self._loop).result()
-            elif inspect.iscoroutine(call):
-                asyncio.run(call)
-        except BaseException:
-            log.exception('on_dead has failed for job %s of %s', job.id, job.queue)
-        self._send(HookEnded())
-
     def _succeed(self, job: BaseJob[Any], result: object) -> None:
         self._exit_if_forked(SystemExit())
         encoded = None if result is None else encoded_result(result)
@@ -321,13 +296,7 @@ class _Child:
             _log_failure(job, error)
         if _signalled:
             self.tell(job._receipt, Signalled())
-        outcome = failure_of(error, job._refusals)
-        is_last = outcome['outcome'] == 'dead' or job.attempt >= job.max_attempts
-        if self._code.on_dead is not None and is_last and not job.stop.is_requested:
-            self._last_errors[job._receipt] = error
-            for receipt in list(self._last_errors)[:-_LAST_ERRORS_MAX]:
-                self._last_errors.pop(receipt, None)
-        self._end(job, outcome)
+        self._end(job, job._failure_of(error))
 
     def _exit_if_forked(self, end: BaseException) -> None:
         """A copy that the handler has forked has no say in the outcome."""

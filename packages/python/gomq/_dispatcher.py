@@ -82,7 +82,8 @@ class Dispatcher:
     async def add(self, queue: Producer, job: NewJob) -> JobHandle:
         """Sends the job together with the others that wait when a thread is free."""
         add = _Add(job, len(encode(job._item())), deadline_in(queue._timeout))
-        key = (queue.name, repr(queue._settings), running_job.get(), queue._transport.stand_in())
+        alone = object() if job._has_children else None
+        key = (queue.name, repr(queue._settings), running_job.get(), queue._transport.stand_in(), alone)
         with self._lock:
             if key not in self._adds:
                 self._calls.submit(functools.partial(self._send_next, queue, key))

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import math
+from datetime import timedelta
+
 
 class GomqError(Exception):
     """The broker has refused a call, or a job has no result. `code` is one of GoMQ's error codes.
@@ -41,6 +44,24 @@ class JobDeadError(GomqError):
 
 class JobCancelledError(GomqError):
     """The job was cancelled, or has expired."""
+
+
+class FailJob(Exception):
+    """Raise this in a handler to make its job dead, even if it has attempts left."""
+
+
+class RetryJob(Exception):
+    """Raise this in a handler to fail the attempt, whatever `retry_for` says.
+
+    Args:
+        delay_ms: When the next attempt begins, if the job has one; by default after the queue's delay.
+    """
+
+    def __init__(self, reason: object = '', *, delay_ms: float | timedelta | None = None) -> None:
+        super().__init__(reason)
+        self.delay_ms = delay_ms / timedelta(milliseconds=1) if isinstance(delay_ms, timedelta) else delay_ms
+        if self.delay_ms is not None and not 0 <= self.delay_ms < math.inf:
+            raise InvalidValueError(f'delay_ms is {delay_ms!r}; expected a number from 0 up', 'INVALID_ARGUMENT')
 
 
 class JobStopped(BaseException):

@@ -6,6 +6,7 @@ import math
 import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from datetime import datetime, timezone
 from typing import Any, Generic, Literal
 
 from ._annotations import restored
@@ -13,7 +14,7 @@ from ._arrival import result_snapshot
 from ._errors import JobCancelledError, JobDeadError, WaitTimeoutError
 from ._results import GuardsResult, NoResult, Result_co, missing_result, restored_if_fit, result_in
 from ._transport import PATIENCE_SECONDS, Line, Transport, is_crowded
-from ._values import request_body, snapshot, value_in
+from ._values import encode, request_body, snapshot, value_in
 
 _POLL_SECONDS = 20.0
 # The broker may wait for a worker that has fetched the job ahead.
@@ -59,6 +60,27 @@ class OutputItem:
     type: Literal['chunk', 'reset']
     value: Any
     cursor: str
+
+
+@dataclass(frozen=True)
+class Step:
+    """A step, a call or a sleep that a job has stored.
+
+    Attributes:
+        duration_ms: For how long its function ran, or how long the sleep is; 0 for a call.
+        result: As JSON; None for a call or a sleep.
+        error, code: Why the result could not be stored, or why the call has failed.
+        children: The ids of a call's children.
+    """
+
+    name: str
+    kind: Literal['step', 'call', 'sleep']
+    started_at: datetime
+    duration_ms: int
+    result: Any
+    error: str | None
+    code: str | None
+    children: list[str]
 
 
 class Wait:
@@ -141,6 +163,26 @@ class JobHandle(Generic[Result_co]):
             InvalidValueError: The handle is a task's, and the result would not arrive equal.
         """
         self._complete(self._snapshot(result))
+
+    def retry(self, *, from_step: str | None = None, clear_checkpoint: bool = False) -> None:
+        """Runs a dead job again, with its dead children and with all its attempts.
+
+        Args:
+            from_step: Discards the step of this name and all later ones, so that they run again.
+            clear_checkpoint: Discards the checkpoint and all steps.
+
+        Raises:
+            GomqError: The job is not dead, or has no such step.
+        """
+        step = {} if from_step is None else {'fromStep': from_step}
+        self._change('PUT', 'jobs/retry', encode({'id': self.id, 'clearCheckpoint': clear_checkpoint, **step}))
+
+    def steps(self) -> list[Step]:
+        """The steps that the job has stored, in that order."""
+        query, deadline = {'id': self.id, 'exactIntegers': 'true'}, deadline_in(self._timeout)
+        return [
+            _step_of(each) for each in self._transport.request('GET', 'jobs/steps', query, deadline=deadline)['steps']
+        ]
 
     def _returning(self, hint: object) -> JobHandle[Any]:
         self._result_hint, self._is_of_task = hint, True
@@ -227,6 +269,12 @@ def child_of(job: Mapping[str, Any] | None, refusals: list[BaseException]) -> Jo
         return JobStatus(**fields)
     refusals.append(fields['result'].error)
     return _ChildWithoutResult(**fields)
+
+
+def _step_of(step: Mapping[str, Any]) -> Step:
+    same = {name: step[name] for name in ('name', 'kind', 'result', 'error', 'code', 'children')}
+    started_at = datetime.fromtimestamp(step['startedAt'] / 1000, timezone.utc)
+    return Step(started_at=started_at, duration_ms=step['durationMs'], **same)
 
 
 def _check_success(job: JobStatus) -> None:

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Generic, Literal, Protocol, TypeVar
 
 from ._answers import Parent, end_of, value_of, wait_for
 from ._arrival import checked_snapshot
-from ._errors import InvalidValueError, JobStopped
+from ._errors import FailJob, InvalidValueError, JobStopped, RetryJob
 from ._handle import JobStatus, child_of
 from ._messages import (
     Charge,
@@ -27,8 +27,8 @@ from ._messages import (
     SaveCheckpoint,
     Suspend,
 )
-from ._options import HasId, NewJob, children_in, milliseconds
-from ._outcomes import failure_of
+from ._options import HasId, NewJob, RetryFor, children_in, milliseconds
+from ._outcomes import Outcome, failure_of
 from ._step_methods import AsyncStepMethods, PlainStepMethods
 from ._step_runners import AsyncSteps, PlainSteps
 from ._steps import Steps
@@ -89,6 +89,8 @@ class BaseJob(Generic[_Done, _Value]):
         self._unconfirmed_bytes = 0
         # Each attempt would get these errors again, after it has repeated its step.
         self._refusals: list[BaseException] = []
+        # None: every exception.
+        self._retry_for: RetryFor | None = None
         self._handler_seconds = 0.0
 
     def __repr__(self) -> str:
@@ -198,6 +200,22 @@ class BaseJob(Generic[_Done, _Value]):
         """Makes the job dead, even if it has attempts left. Return after this call."""
         death = {'outcome': 'dead', 'reason': str(reason)[:_LOG_LINE_LENGTH_MAX]}
         return self._tell(Decision(death, bool(self._refusals)))
+
+    def _failure_of(self, error: BaseException) -> Outcome:
+        """The outcome if the handler raises this. Unlike a refusal, a death that `isChosen` overrules no decision."""
+        failure = failure_of(error, self._refusals)
+        if failure['outcome'] == 'dead':
+            return failure
+        if isinstance(error, RetryJob):
+            return {
+                **failure,
+                'delayMs': None if error.delay_ms is None else math.ceil(error.delay_ms),
+                'lacksRoom': None,
+            }
+        is_retried = self._retry_for is None or isinstance(error, self._retry_for) or failure['lacksRoom']
+        if isinstance(error, FailJob) or not is_retried:
+            return {**failure, 'outcome': 'dead', 'lacksRoom': None, 'isChosen': True}
+        return failure
 
     def _done(self, answer: Future[Any] | None) -> _Done:
         raise NotImplementedError

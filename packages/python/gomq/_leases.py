@@ -32,14 +32,8 @@ _NO_ROOM_SECONDS = 0.5
 class Leases:
     """Holds each lease until the broker has stored its outcome. Extending and settling have their own threads."""
 
-    def __init__(
-        self,
-        transport: Transport,
-        slots: int,
-        on_free: Callable[[], None],
-        on_stored: Callable[[Attempt, Outcome], None],
-    ) -> None:
-        self._transport, self._slots, self._on_free, self._on_stored = transport, slots, on_free, on_stored
+    def __init__(self, transport: Transport, slots: int, on_free: Callable[[], None]) -> None:
+        self._transport, self._slots, self._on_free = transport, slots, on_free
         self._held: dict[str, Attempt] = {}
         self._unsent = Unsent()
         # Held by the settler that sends the next request.
@@ -163,7 +157,6 @@ class Leases:
         for settlement, answer in zip(batch, answers, strict=True):
             if answer['ok']:
                 self._report_missing_result(settlement)
-                self._on_stored(settlement.attempt, settlement.outcome)
             if answer['ok'] or not self._handle_refusal(settlement, answer['code'], answer['detail']):
                 del self._held[settlement.attempt.receipt]
                 self._result_bytes.pop(settlement.attempt.receipt, None)

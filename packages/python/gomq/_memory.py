@@ -24,6 +24,7 @@ _NO_OPTIONS = (
     'followUpOf',
     'exactIntegers',
     'duplicates',
+    'children',
     'name',
     'id',
 )
@@ -151,6 +152,9 @@ class Memory:
                         return {'id': earlier.job.id, 'isDuplicate': True}
                 elif name[1] == 'dedupeId' or _holds_its_name(earlier):
                     return {'id': earlier.job.id, 'isDuplicate': True}
+            if 'children' in item:
+                added = [self.add(child)['id'] for child in item['children']]
+                item = {**item, 'after': [*item.get('after', []), *added]}
             job = _enqueued(item, item.get('id') or uuid.uuid4().hex[:24])
             max_attempts = item.get('maxAttempts') or item.get('settings', {}).get('maxAttempts', 10)
             stored = Stored(job, item, max_attempts, item.get('after', []), item.get('onChildFailure', 'fail'))

@@ -129,11 +129,7 @@ class Pong:
     """The jobs of the child are able to run."""
 
 
-class HookEnded:
-    """One call of `on_dead` has ended."""
-
-
-ToParent = Ready | Tell | Ask | End | Pong | HookEnded
+ToParent = Ready | Tell | Ask | End | Pong
 
 # From the parent. Unlike pickle, marshal can nest as deeply as the broker.
 
@@ -170,13 +166,4 @@ class Ping:
     """Is answered with `Pong`."""
 
 
-@dataclass
-class Death:
-    """The broker has stored the end of a job, so `on_dead` is due."""
-
-    queue: str
-    marshalled_item: bytes
-    reason: str
-
-
-ToChild = Start | Stop | Answer | Refusal | Ping | Death
+ToChild = Start | Stop | Answer | Refusal | Ping

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from typing import Any, Generic, Literal, Protocol, TypedDict
+from typing import Any, Generic, Literal, Protocol, TypedDict, cast
 
 from ._arrival import payload_snapshot
 from ._errors import InvalidValueError
@@ -51,7 +51,7 @@ class JobOptions(TypedDict, total=False):
     dedupe_ms: int | timedelta
     replace: bool
     max_wait_ms: int | timedelta
-    after: Iterable[HasId | str]
+    after: Iterable[NewJob[Any] | HasId | str]
     on_child_failure: Literal['run', 'wait', 'fail']
 
 
@@ -68,6 +68,21 @@ class ScheduleTimes(TypedDict, total=False):
     end_at: datetime
     max_runs: int
     version: int
+
+
+RetryFor = type[BaseException] | tuple[type[BaseException], ...]
+
+
+class TaskOptions(JobOptions, total=False):
+    """The options of `Queue.task`: those of its jobs, and those that its workers apply.
+
+    Attributes:
+        retry_for: Only these exceptions are retried, and any other makes the job dead. By default all are retried.
+        schedule: The workers keep a schedule that calls the task without arguments.
+    """
+
+    retry_for: RetryFor
+    schedule: ScheduleTimes
 
 
 class ScheduledJobOptions(TypedDict, total=False):
@@ -109,6 +124,11 @@ class NewJob(Generic[Result_co]):
     _value: object = field(repr=False)
     _settings: Mapping[str, object] | None = field(default=None, repr=False)
 
+    @property
+    def _has_children(self) -> bool:
+        """Whether its request adds other jobs too. Only `POST /v1/jobs` takes such a job."""
+        return 'children' in self._fields
+
     def _typed(self, result: object) -> Result_co:
         typed: Result_co = restored_if_fit(result, result_hints.get((self.queue, str(self._fields.get('kind')))))
         return typed
@@ -126,7 +146,7 @@ def new_job(
     fields = fields_of({**options, 'after': None, 'headers': None}, JobOptions.__annotations__)
     fields['headers'] = options.get('headers') and dict(options['headers'])
     if options.get('after') is not None:
-        fields.update(children_in(options['after']))
+        fields.update(_flow_of(options['after']))
     if isinstance(value, bytes | bytearray | memoryview):
         fields['encoding'] = 'base64'
         value = base64.b64encode(value).decode()
@@ -149,6 +169,28 @@ def new_schedule(
             f'a schedule cannot give its jobs {option}; it takes {", ".join(ScheduledJobOptions.__annotations__)}'
         )
     return new_job(queue, value, options)._item(queue=queue, name=name, **times)
+
+
+def job_options_in(options: TaskOptions) -> JobOptions:
+    """Checks the options of a task, and returns those that its jobs carry. Raises TypeError."""
+    _check_names(options, TaskOptions.__annotations__)
+    classes = given if isinstance(given := options.get('retry_for', ()), tuple) else (given,)
+    if not all(isinstance(each, type) and issubclass(each, BaseException) for each in classes):
+        raise TypeError(f'retry_for is {given!r}; give an exception class, or a tuple of them')
+    return cast(JobOptions, {name: value for name, value in options.items() if name in JobOptions.__annotations__})
+
+
+def _flow_of(after: Iterable[NewJob[Any] | HasId | str]) -> Mapping[str, object]:
+    """The children that exist, and those that the same request adds."""
+    if isinstance(after, str):
+        return children_in(after)
+    jobs = list(after)
+    new = [job for job in jobs if isinstance(job, NewJob)]
+    if any(job._has_children for job in new):
+        raise TypeError('a prepared job in after has prepared jobs in its own after; for more levels, use job.call')
+    items = [job._item(queue=job.queue, settings=job._settings or None) for job in new]
+    existing = [job for job in jobs if not isinstance(job, NewJob)]
+    return {**(children_in(existing) if existing or not new else {}), **({'children': items} if new else {})}
 
 
 def children_in(after: Iterable[HasId | str]) -> dict[str, list[str]]:

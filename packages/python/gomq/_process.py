@@ -19,7 +19,7 @@ from multiprocessing.reduction import ForkingPickler
 from ._attempt import LATE_CHARGE, Attempt
 from ._child import Code, serve
 from ._errors import JobStopped
-from ._messages import Ask, Charge, Death, End, HookEnded, Ping, Pong, Ready, Refusal, Tell, ToChild, ToParent
+from ._messages import Ask, Charge, End, Ping, Pong, Ready, Refusal, Tell, ToChild, ToParent
 from ._transport import warn_once
 
 # A fork would copy the locks of other threads, and the connections of the user's libraries.
@@ -41,7 +41,6 @@ class Process:
     Attributes:
         attempts: Those whose handlers have not ended, by receipt.
         stuck: The receipts of the attempts that were found overdue.
-        hooks: Its calls of `on_dead` that have not ended.
         job_count: How many jobs it was given.
         is_ready: Whether it has loaded the handlers.
         was_killed: Whether the worker has ended it.
@@ -57,7 +56,6 @@ class Process:
         self.attempts: dict[str, Attempt] = {}
         self.job_count = 0
         self.stuck: set[str] = set()
-        self.hooks: list[None] = []
         self._pinged_at = math.inf
         self.is_ready = False
         self.was_killed = False
@@ -79,8 +77,8 @@ class Process:
 
     @property
     def load(self) -> int:
-        """How many handlers and calls of `on_dead` it runs."""
-        return len(self.attempts) + len(self.hooks)
+        """How many handlers it runs."""
+        return len(self.attempts)
 
     @property
     def used_slots(self) -> int:
@@ -104,11 +102,7 @@ class Process:
             self._pinged_at = now
             self.send(Ping())
         others = [each for each in list(self.attempts.values()) if each.has_begun and not each.is_overdue]
-        return bool(others or self.hooks) and now - self._pinged_at < _FROZEN_SECONDS
-
-    def run_hook(self, death: Death) -> None:
-        self.hooks.append(None)
-        self.send(death)
+        return bool(others) and now - self._pinged_at < _FROZEN_SECONDS
 
     def send(self, message: ToChild | None) -> None:
         """Never blocks. None asks the child to exit."""
@@ -187,9 +181,6 @@ class Process:
                     self.stuck.discard(receipt)
                     attempt.handler_seconds = handler_seconds
                     attempt.end(outcome, result)
-                self._on_free()
-            case HookEnded():
-                self.hooks.pop()
                 self._on_free()
             case Pong():
                 self._pinged_at = math.inf

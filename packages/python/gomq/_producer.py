@@ -84,6 +84,18 @@ class Producer:
         """Removes the matching jobs with their results, and returns their number. `inWork` is not allowed."""
         return self._change_all('remove', 'removed', filter_fields(self.name, states, conditions))
 
+    def retry(self, **conditions: Unpack[JobFilter]) -> int:
+        """Runs the matching dead jobs again, and returns their number."""
+        return self._change_all('retry', 'retried', filter_fields(self.name, ['dead'], conditions))
+
+    def pause(self) -> None:
+        """No job starts until `resume`. Running jobs go on, and producers can still enqueue."""
+        self._store('PUT', 'groups', {'name': self._group, 'isPaused': True})
+
+    def resume(self) -> None:
+        """Ends a pause, also that of a handler."""
+        self._store('PUT', 'groups', {'name': self._group, 'isPaused': False})
+
     def schedule(
         self, name: str, when: ScheduleTimes, value: object = None, **options: Unpack[ScheduledJobOptions]
     ) -> None:
@@ -166,6 +178,8 @@ class Producer:
         new = [job if isinstance(job, NewJob) else self.prepare(job, **options) for job in jobs]
         if any(job.queue != self.name for job in new):
             raise ValueError(f'a job was prepared for another queue than {self.name}')
+        if any(job._has_children for job in new):
+            raise TypeError('add_all takes no job that has prepared jobs in after; enqueue that job by itself')
         return new
 
     def _add(self, job: NewJob, deadline: float) -> JobHandle:

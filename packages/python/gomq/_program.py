@@ -36,18 +36,16 @@ class Program:
         for each in self.handlers.values():
             if not callable(each):
                 raise TypeError(f'the handler {each!r} is not a function')
-            if _is_generator(each):
+            if is_generator(each):
                 raise TypeError(f'the handler {each!r} is a generator; call job.write for each chunk')
-        if not callable(self._around) or _is_generator(around) or is_async(around):
+        if not callable(self._around) or is_generator(around) or is_async(around):
             raise TypeError(f'around is {around!r}; give a function with @contextlib.contextmanager')
 
-    def check_can_pass(self, setup: Callable[[], object] | None, on_dead: OnDead | None) -> None:
+    def check_can_pass(self, setup: Callable[[], object] | None) -> None:
         """Raises TypeError unless a child process can get this program and these hooks, and can call them."""
-        if on_dead is not None and (not callable(on_dead) or _is_generator(on_dead)):
-            raise TypeError(f'on_dead is {on_dead!r}; give a function of the job and its error')
         check_setup(setup)
         handlers = [('the handler', each) for each in self.handlers.values()]
-        for what, function in [*handlers, ('around', self._around), ('setup', setup), ('on_dead', on_dead)]:
+        for what, function in [*handlers, ('around', self._around), ('setup', setup)]:
             try:
                 pickle.dumps(function)
             except Exception as error:
@@ -84,12 +82,13 @@ class Program:
 
     def _call_handler(self, job: Job | AsyncJob) -> Any:
         handler = self.handler_of(job.kind)
+        job._retry_for = getattr(handler, 'task_options', {}).get('retry_for')
         restore_value(job, handler)
         return handler(job)
 
 
 def check_setup(setup: object) -> None:
-    if setup is not None and (not callable(setup) or _is_generator(setup) or is_async(setup)):
+    if setup is not None and (not callable(setup) or is_generator(setup) or is_async(setup)):
         raise TypeError(f'setup is {setup!r}; give a plain function, and do not call it')
 
 
@@ -98,7 +97,7 @@ def is_async(function: object) -> bool:
     return inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)
 
 
-def _is_generator(function: object) -> bool:
+def is_generator(function: object) -> bool:
     return inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function)
 
 

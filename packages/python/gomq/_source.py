@@ -33,14 +33,21 @@ class Source:
 
     Attributes:
         prefetched: The jobs that wait for a slot, in their order.
+        preparations: They run after the queue has its settings, and before the first job is taken.
     """
 
     def __init__(self, transport: Transport, name: str, settings: Mapping[str, object], program: Program) -> None:
         self.transport, self.name, self.program = transport, name, program
-        self._settings = settings
+        self.settings = settings
         kinds = None if None in program.handlers else list(program.handlers)
-        self._poll = {'queue': name, 'kinds': kinds, 'host': socket.gethostname(), 'pid': os.getpid()}
+        self._poll = {
+            'queue': name,
+            'kinds': kinds,
+            'host': socket.gethostname(),
+            'pid': os.getpid(),
+        }
         self.prefetched: deque[dict[str, Any]] = deque()
+        self.preparations: list[Callable[[Callable[[], bool]], None]] = []
         self._start_by = 0.0
         self._may_prefetch = self._has_taken = False
 
@@ -53,11 +60,15 @@ class Source:
         """Lets none of them start."""
         self._start_by = 0.0
 
-    def apply_settings(self, gives_up: Callable[[], bool]) -> None:
-        if not self._settings:
-            return
+    def prepare(self, gives_up: Callable[[], bool]) -> None:
+        if self.settings:
+            self._apply_settings(gives_up)
+        for prepare in self.preparations:
+            prepare(gives_up)
+
+    def _apply_settings(self, gives_up: Callable[[], bool]) -> None:
         try:
-            self._request('PUT', 'groups', encode({**self._settings, 'name': f'$queues/{self.name}'}), gives_up)
+            self._request('PUT', 'groups', encode({**self.settings, 'name': f'$queues/{self.name}'}), gives_up)
         except GomqError as error:
             if error.code != 'NOT_AUTHORIZED':
                 raise
@@ -78,7 +89,7 @@ class Source:
             'POST', 'groups/take', body, lambda: gives_up() and time.monotonic() >= due, is_change=True
         )
         self._has_taken = True
-        if items := [self._with_limits(item) for item in answer['items']]:
+        if items := [self._completed(item, gives_up) for item in answer['items']]:
             self._may_prefetch = answer.get('mayPrefetch', False)
         if later := [item for item in items if 'startWithinMs' in item]:
             # A pause waits for these jobs only so long. The child checks that too, since either process may freeze.
@@ -93,13 +104,17 @@ class Source:
             self.prefetched.clear()
             self._request('POST', 'groups/settle', encode({'items': items}), gives_up)
 
-    def _with_limits(self, item: dict[str, Any]) -> dict[str, Any]:
+    def _completed(self, item: dict[str, Any], gives_up: Callable[[], bool]) -> dict[str, Any]:
         """A job that `add` or another language has enqueued lacks the options of its task."""
         options = getattr(self.program.handler_of(item.get('kind')), 'task_options', {})
         if limit_ms := options.get('attempt_timeout_ms'):
             item.setdefault('attemptTimeoutMs', milliseconds(limit_ms))
-        if (most := options.get('max_attempts')) and most < item['maxAttempts']:
-            item.update(maxAttempts=most, runsOnce=most == 1, isLimitedByTask=True)
+        if (most := options.get('max_attempts')) and (last := most + item.get('interruptions', 0)) < item[
+            'maxAttempts'
+        ]:
+            interruptions_max = options.get('max_interruptions', item.get('maxInterruptions'))
+            runs_once = item.get('runsOnce', False) or (most == 1 and not interruptions_max)
+            item.update(maxAttempts=last, runsOnce=runs_once, isLimitedByTask=True)
         return item
 
     def _request(

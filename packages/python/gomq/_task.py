@@ -10,9 +10,10 @@ from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec,
 
 from ._arguments import Arguments
 from ._async_handle import AsyncJobHandle, add_async
+from ._declared_schedules import declared_schedule
 from ._handle import JobHandle
 from ._job import AsyncJob, BaseJob, Handlers, Job
-from ._options import JobOptions, NewJob, ScheduleTimes, fields_of
+from ._options import JobOptions, NewJob, ScheduleTimes, TaskOptions, fields_of, job_options_in
 from ._producer import Producer
 from ._program import is_async
 from ._results import result_hints
@@ -59,19 +60,19 @@ class Queue(Producer):
     def task(self, function: Callable[_P, _Result], /) -> Declared[_P, _Result, Callable[_P, _Result]]: ...
 
     @overload
-    def task(self, *, takes_job: Literal[False] = False, **options: Unpack[JobOptions]) -> Decorator: ...
+    def task(self, *, takes_job: Literal[False] = False, **options: Unpack[TaskOptions]) -> Decorator: ...
 
     @overload
-    def task(self, *, takes_job: Literal[True], **options: Unpack[JobOptions]) -> DecoratorWithJob: ...
+    def task(self, *, takes_job: Literal[True], **options: Unpack[TaskOptions]) -> DecoratorWithJob: ...
 
     def task(self, function: Any = None, *, takes_job: bool = False, **options: Any) -> Any:
         """Decorates a function or an `async def` at the top level of a module, and makes it a `Task` of this queue.
 
         Args:
             takes_job: The function's first parameter gets the `Job`, or the `AsyncJob`.
-            options: Those of each job that the task enqueues. The `kind` is the function's name by default.
+            options: Those of each job that the task enqueues, and more. The `kind` is the function's name by default.
         """
-        decorator = functools.partial(declare, self, takes_job, cast(JobOptions, options))
+        decorator = functools.partial(declare, self, takes_job, cast(TaskOptions, options))
         return decorator if function is None else decorator(function)
 
     def work(self, handler: Handlers | None = None, **options: Unpack[WorkOptions]) -> None:
@@ -134,7 +135,7 @@ class Task(Generic[_P, _Result]):
         Raises:
             ValueError: `max_attempts` is above that of the task's declaration, which its workers apply.
         """
-        _check_options(options)
+        fields_of(dict.fromkeys(options), JobOptions.__annotations__)
         declared = self.queue._tasks[self.kind].task_options if self.kind in self.queue._tasks else {}
         if (most := declared.get('max_attempts')) and (options.get('max_attempts') or 0) > most:
             raise ValueError(f'the task {self.kind} has max_attempts={most}, and using can only lower that')
@@ -162,9 +163,7 @@ class Task(Generic[_P, _Result]):
         return AsyncJobHandle(self.job(id))
 
     def _handler(self) -> _Handler:
-        handler = handler_of(self, self._arguments.takes_job)
-        handler.task_options = self._options
-        return handler
+        return handler_of(self, self._arguments.takes_job, {})
 
 
 class Declared(Task[_P, _Result], Generic[_P, _Result, _Function]):
@@ -199,43 +198,45 @@ class DecoratorWithJob(Protocol):
     ) -> Declared[_P, _Result, Callable[Concatenate[Job, _P], _Result]]: ...
 
 
-def declare(queue: Queue, takes_job: bool, options: JobOptions, function: Any) -> Task[..., Any]:
+def declare(queue: Queue, takes_job: bool, options: TaskOptions, function: Any) -> Task[..., Any]:
     """Makes the function a task of the queue. Raises TypeError, or ValueError if another function has its kind."""
-    _check_options(options)
+    of_jobs = job_options_in(options)
     if isinstance(function, Task):
         function = function._arguments.function
     if not callable(function) or not hasattr(function, '__qualname__'):
         raise TypeError(f"the task {function!r} is not a function; to name a task, write task(kind='name')")
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise TypeError(f'the task {function.__name__} is a generator; give takes_job=True, and call job.write')
-    task: Task[..., Any] = Task(queue, Arguments(function, takes_job), {'kind': function.__name__, **options})
+    task: Task[..., Any] = Task(queue, Arguments(function, takes_job), {'kind': function.__name__, **of_jobs})
+    if options.get('schedule') is not None:
+        declared_schedule(queue.name, task.kind, options, task._arguments.payload_of((), {}))
     # A module may be loaded twice, and two modules may each have their own object for one queue.
     for other in (each for each in _queues if each._is_same(queue) and task.kind in each._tasks):
         if (place := _place_of(other._tasks[task.kind].arguments.function)) != _place_of(function):
             message = f'the queue {queue.name} has a task {task.kind} already, in {place[0]}'
             raise ValueError(f"{message}; give one of them another name, with task(kind='name')")
-    queue._tasks[task.kind] = task._handler()
+    queue._tasks[task.kind] = handler_of(task, takes_job, options)
     result_hints[queue.name, task.kind] = lambda: task._arguments.result_hint
     _queues[queue] = None
     return task
 
 
-def handler_of(task: Any, takes_job: bool) -> _Handler:
+def handler_of(task: Any, takes_job: bool, options: TaskOptions) -> _Handler:
     """The handler for a task, or for its bare function."""
     function = task._arguments.function if isinstance(task, Task) else task
-    return (_AsyncHandler if is_async(function) else _Handler)(Arguments(function, takes_job))
+    return (_AsyncHandler if is_async(function) else _Handler)(Arguments(function, takes_job), options)
 
 
 class _Handler:
     """Calls a task's function with the arguments in a job's payload.
 
     Attributes:
-        task_options: For the worker's parent process. They are not pickled.
+        task_options: A worker applies those of any handler that has this attribute. A child gets only `retry_for`.
     """
 
-    def __init__(self, arguments: Arguments) -> None:
+    def __init__(self, arguments: Arguments, options: TaskOptions) -> None:
         self.arguments = arguments
-        self.task_options: JobOptions = {}
+        self.task_options = options
 
     def __repr__(self) -> str:
         return f'<Task {self.arguments.function.__qualname__}>'
@@ -249,7 +250,8 @@ class _Handler:
             sys.modules.get(function.__module__),
         )
         is_task = isinstance(named, Task) and named._arguments.function is function
-        return handler_of, (named if is_task else function, self.arguments.takes_job)
+        options = {'retry_for': self.task_options.get('retry_for')}
+        return handler_of, (named if is_task else function, self.arguments.takes_job, options)
 
     def __call__(self, job: BaseJob[Any]) -> Any:
         return self.arguments.stored_result(self._call(job))
@@ -262,10 +264,6 @@ class _Handler:
 class _AsyncHandler(_Handler):
     async def __call__(self, job: BaseJob[Any]) -> Any:
         return self.arguments.stored_result(await self._call(job))
-
-
-def _check_options(options: JobOptions) -> None:
-    fields_of(dict.fromkeys(options), JobOptions.__annotations__)
 
 
 def _place_of(function: Any) -> tuple[str, str]:

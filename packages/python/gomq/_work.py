@@ -7,8 +7,9 @@ import threading
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any, Protocol, TypedDict
 
+from ._declared_schedules import DeclaredSchedules
 from ._job import Handlers
-from ._program import Around, OnDead, Program
+from ._program import Around, OnDead, Program, is_async
 from ._source import Source
 from ._transport import Transport
 
@@ -28,8 +29,8 @@ class WorkOptions(TypedDict, total=False):
         setup: Runs once in each child, before it imports the handlers' modules and before it takes a job.
         around: Is called with each job, and returns a context manager in which the handler runs. For an async
             handler, that may be an async one.
-        on_dead: Is called in a child with a job and its error, once this worker has made the job dead. The error is
-            what the handler has raised, or else a JobDeadError.
+        on_dead: Is called in a child with each job that dies in these queues, and a JobDeadError. One of the
+            workers that have it gets the call, at least once.
         timeout: The time limit in seconds for jobs that have no `attempt_timeout_ms`.
         max_jobs: A child is replaced when it has run so many jobs.
     """
@@ -66,6 +67,7 @@ def work(*queues: Servable | tuple[Servable, Handlers], **options: Unpack[WorkOp
         GomqError: The broker refuses the worker, or a child cannot load a handler.
     """
     # Producers need not load multiprocessing and asyncio.
+    from ._dead_letters import DeadLetters
     from ._worker import Worker
 
     for name in options.keys() - WorkOptions.__annotations__.keys():
@@ -73,9 +75,18 @@ def work(*queues: Servable | tuple[Servable, Handlers], **options: Unpack[WorkOp
         raise TypeError(f'work has no option {name}; did you mean {guess}?')
     if not queues:
         raise ValueError('work got no queue; give it queues with tasks, or pairs of a queue and its handlers')
+    sources = [_source_of(queue, options.get('around')) for queue in queues]
+    has_loop = any(is_async(handler) for source in sources for handler in source.program.handlers.values())
+    for same in _by_queue(sources):
+        transport, name = same[0].transport, same[0].name
+        handlers = {kind: handler for source in same for kind, handler in source.program.handlers.items()}
+        same[0].preparations.append(DeclaredSchedules(transport, name, same[0].settings, handlers).start)
+        if (on_dead := options.get('on_dead')) is not None:
+            sources.append(letters := DeadLetters(transport, name, on_dead, has_loop))
+            for source in same:
+                source.preparations.append(letters.create)
     worker = Worker(
-        [_source_of(queue, options.get('around')) for queue in queues],
-        on_dead=options.get('on_dead'),
+        sources,
         setup=options.get('setup'),
         processes=options.get('processes', 1),
         concurrency=options.get('concurrency', 1),
@@ -83,6 +94,14 @@ def work(*queues: Servable | tuple[Servable, Handlers], **options: Unpack[WorkOp
         max_jobs=options.get('max_jobs'),
     )
     worker.run(options.get('close_timeout', 20), options.get('until'))
+
+
+def _by_queue(sources: list[Source]) -> list[list[Source]]:
+    """Two modules may each have their own object for one queue."""
+    by_queue: dict[object, list[Source]] = {}
+    for source in sources:
+        by_queue.setdefault((source.name, repr(source.transport.addresses)), []).append(source)
+    return list(by_queue.values())
 
 
 def _source_of(given: Servable | tuple[Servable, Handlers], around: Around | None) -> Source:

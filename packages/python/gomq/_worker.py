@@ -16,14 +16,12 @@ from typing import Any
 
 from ._attempt import Attempt
 from ._child import Code, loading
-from ._deaths import Deaths
 from ._errors import GomqError, UnavailableError
 from ._handle import deadline_in
 from ._leases import SETTLERS, Leases
 from ._outcomes import HANDED_OVER, Outcome
 from ._pace import Pace
 from ._process import Process
-from ._program import OnDead
 from ._source import POLL_SECONDS, Source
 from ._suspects import Suspects
 from ._transport import PATIENCE_SECONDS, Transport, log
@@ -54,7 +52,6 @@ class Worker:
         sources: Sequence[Source],
         *,
         setup: Callable[[], object] | None,
-        on_dead: OnDead | None,
         processes: int,
         concurrency: int,
         timeout: float | None,
@@ -67,19 +64,15 @@ class Worker:
         if timeout is not None and not (isinstance(timeout, int | float) and 0 < timeout < math.inf):
             raise ValueError(f'timeout is {timeout!r}; give seconds above 0, or None')
         for source in sources:
-            source.program.check_can_pass(setup, on_dead)
+            source.program.check_can_pass(setup)
         self._sources, self._setup = sources, setup
         self._name = ', '.join(dict.fromkeys(source.name for source in sources))
-        self._code = Code([(source.name, source.program) for source in sources], on_dead)
+        self._code = Code([(source.name, source.program) for source in sources])
         self._count, self._concurrency = processes, concurrency
         self._defaults = {} if timeout is None else {'attemptTimeoutMs': max(1, round(timeout * 1000))}
         self._max_jobs = max_jobs or sys.maxsize
-        self._deaths = Deaths(is_wanted=on_dead is not None)
         self._leases = {
-            source.transport: Leases(
-                source.transport, processes * concurrency, self._notify, self._deaths.handle_stored
-            )
-            for source in sources
+            source.transport: Leases(source.transport, processes * concurrency, self._notify) for source in sources
         }
         self._pace = Pace(processes * concurrency)
         self._suspects = Suspects()
@@ -200,28 +193,21 @@ class Worker:
         """A second signal ends the wait for running jobs. A broker that is away cannot hold up the exit for long."""
         log.info('the worker of %s is closing', self._name)
         self._notify()
-        while any(taker.is_alive() for taker in takers) or self._held() or self._has_hooks():
+        while any(taker.is_alive() for taker in takers) or self._held():
             now = time.monotonic()
             deadline = min(deadline, now if self._close_requests > 1 else math.inf)
             if now >= deadline + _EXIT_SECONDS + PATIENCE_SECONDS:
                 if held := self._held():
                     log.warning('no broker has stored the outcome of %d jobs, so they will run again', len(held))
-                if self._has_hooks():
-                    log.warning('the worker closes before on_dead has ended')
                 return
             if now >= deadline:
                 for attempt in [each for child in self._children for each in list(child.attempts.values())]:
                     attempt.stop('the worker is closing', HANDED_OVER, _EXIT_SECONDS)
-            if self._deaths and not self._children:
-                self._start_children()
             self._check()
 
     def _held(self) -> list[Attempt]:
         """The attempts whose outcomes are not stored."""
         return [attempt for leases in self._leases.values() for attempt in leases.attempts]
-
-    def _has_hooks(self) -> bool:
-        return bool(self._deaths) or any(child.hooks for child in self._children)
 
     # Children
 
@@ -255,7 +241,6 @@ class Worker:
             else:
                 self._retire_if_spare(child)
         self._return_parked()
-        self._deaths.pass_to(self._children)
         time.sleep(_CHECK_SECONDS)
 
     def _check_stuck(self, child: Process) -> None:
@@ -278,7 +263,7 @@ class Worker:
             has_more = len(self._children) > self._count
             is_surplus = has_more and sum(each.is_ready for each in self._fresh_children()) > self._count
             is_spare = child.job_count >= self._max_jobs or is_surplus
-            if not is_spare or child.load or self._deaths.need(child, self._held()):
+            if not is_spare or child.load:
                 return
             self._children.remove(child)
         self._retiring = [thread for thread in self._retiring if thread.is_alive()]
@@ -355,7 +340,7 @@ class Worker:
         source, is_alone = self._sources[index], len(self._sources) == 1
         take = functools.partial(source.take, gives_up=self._is_closing)
         with contextlib.suppress(UnavailableError):
-            source.apply_settings(self._is_closing)
+            source.prepare(self._is_closing)
             while slots := self._reserve(source):
                 items = take(slots, self._prefetch_count(), waits=is_alone)
                 self._start_all(index, items)

@@ -52,9 +52,9 @@ test('Node.js enqueues Python tasks, and Python enqueues a kind of Node.js in th
   expect(await extended.result()).toEqual({ due: '2027-03-02T09:00:00+00:00' })
   expect(await (await shop.add({ width: 3 }, { kind: 'thumbnail' })).result()).toEqual({ pixels: 9 })
 
-  const wrong = await shop.add({ loan: { due: 5 } }, { kind: 'extend' })
+  const wrong = await shop.add({ loan: { due: 5 } }, { kind: 'extend', maxAttempts: 2, retry: { delaysMs: [0] } })
   await expect(wrong.result()).rejects.toThrow('the argument loan.due is 5; expected datetime')
-  expect(await wrong.status()).toMatchObject({ state: 'dead', attempt: 1 })
+  expect(await wrong.status()).toMatchObject({ state: 'dead', attempt: 2 })
 })
 
 const CHORD_WORKER = `import os, gomq
@@ -116,7 +116,7 @@ test('a Buffer in a pydantic model arrives as its bytes, or its job is dead and 
   startProgram(pathOf('fastapi')!, ['-B', program], { env: { PYTHONPATH: PYTHON_PACKAGE, URL: broker.httpUrl } })
   await using mq = await connect(broker.url)
   const run = async (kind: string, data: unknown) =>
-    (await mq.queue('files').add({ file: { data } }, { kind })).result()
+    (await mq.queue('files').add({ file: { data } }, { kind, maxAttempts: 1 })).result()
   expect([await run('binary', Buffer.of(0xff)), await run('plain', 'abcd')]).toEqual(['ff', '61626364'])
   await expect(run('plain', Buffer.of(0xff))).rejects.toThrow('val_json_bytes')
 })

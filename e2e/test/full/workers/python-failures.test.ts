@@ -12,6 +12,7 @@ const hookOf = (def: string) => `class Declined(Exception):
     def __init__(self, *, card): super().__init__(f'card {card}')
 def decline(): raise Declined(card=7)
 ${def} on_dead(job, error):
+    if job.kind == 'part': return
     state = queue.job(job.id).status().state
     os.write(1, f'{job.id} {state} {job.attempt} {job.checkpoint} {type(error).__name__}: {error}\\n'.encode())`
 
@@ -23,9 +24,10 @@ test.for([
   await queue.set({ maxAttempts: 2, retry: { delaysMs: [0] } })
   const worker = work(`on_dead=on_dead, ${options}`, hookOf(def!))
   const deaths = {
-    'job.save_checkpoint(job.attempt) or decline()': '2 2 Declined: card 7',
+    'job.save_checkpoint(job.attempt) or decline()': '2 2 JobDeadError: Declined: card 7',
     "job.fail('no such user')": '1 None JobDeadError: no such user',
     "job.nack(reason='busy')": '2 None JobDeadError: busy',
+    "job.call('part', queue.prepare('decline()', max_attempts=1, kind='part'))": '0 None JobDeadError: its child .* is dead',
     'os._exit(3)': "2 None JobDeadError: the handler's process exited with code 3",
   }
   await resultOf(queue, 'job.attempt > 1 or decline()')
@@ -46,14 +48,37 @@ test.for([
   expect(worker.stderr.match(/is done, but has no result/g)).toHaveLength(1)
 })
 
-test('a closing worker waits for on_dead, whose own error is logged', async () => {
-  const { queue, work } = await pythonScene(broker)
-  const worker = work('on_dead=on_dead, close_timeout=0', 'def on_dead(job, error): time.sleep(1.5); raise error')
-  const job = await queue.add("print('begun') or time.sleep(999)")
-  await expect.poll(() => worker.stdout).toContain('begun')
-  worker.kill('SIGTERM')
-  expect(await worker.exitCode).toBe(0)
-  expect(worker.stderr).toMatch(new RegExp(`on_dead has failed for job ${job.id}.*the worker has closed`, 's'))
+test('on_dead hears of a death while no worker ran, and is called again after it has raised', async () => {
+  const { mq, queue, work } = await pythonScene(broker)
+  const hook = `calls = []
+def on_dead(job, error):
+    calls.append(job.id)
+    if len(calls) == 1: raise OSError('the mail server is away')
+    print(job.id, job.kind, job.tenant, job.value, job.headers.get('note'), error.__cause__.code, flush=True)`
+  const first = work('on_dead=on_dead', hook)
+  await resultOf(queue, '1')
+  first.kill('SIGTERM')
+  await first.exitCode
+  const job = await queue.add('2', { kind: 'scan', tenant: 'ann', headers: { note: 'urgent' } })
+  const other = mq.queue(queue.name).work(() => Promise.reject(Object.assign(new Error('no'), { code: 'DECLINED' })))
+  await expect(job.result()).rejects.toThrow('no')
+  await other.close()
+  const second = work('on_dead=on_dead', hook)
+  await expect.poll(() => second.stdout).toBe(`${job.id} scan ann 2 urgent DECLINED\n`)
+  expect(second.stderr).toContain('the mail server is away')
+})
+
+test("on_dead leaves a queue its own dead-letter topic, and ignores other queues' letters there", async () => {
+  const [own, other] = [await pythonScene(broker), await pythonScene(broker)]
+  for (const { queue } of [own, other]) await queue.set({ deadLetterTopic: 'failures' })
+  const worker = own.work('on_dead=on_dead', 'def on_dead(job, error): print(job.value, flush=True)')
+  other.work()
+  await resultOf(own.queue, '1')
+  await expect(resultOf(other.queue, '1 / 0')).rejects.toThrow('ZeroDivisionError')
+  await expect(resultOf(own.queue, '2 / 0')).rejects.toThrow('ZeroDivisionError')
+  await expect.poll(() => worker.stdout).toBe('2 / 0\n')
+  const group = await fetch(`${broker.httpUrl}/v1/groups?name=$queues/${own.queue.name}`)
+  expect(await group.json()).toMatchObject({ items: [{ deadLetterTopic: 'failures' }] })
 })
 
 test("nack uses an attempt, and its delay replaces the queue's", async () => {
@@ -68,7 +93,7 @@ test("nack uses an attempt, and its delay replaces the queue's", async () => {
 })
 
 test("the guide's replacement for a chord does not run the last step after a failed part", async () => {
-  expect(readPage('docs/guides/python.md')).toMatch(/^\|.*`chord`.*\| `job.call\(name, children\)`/m)
+  expect(readPage('docs/guides/python.md')).toMatch(/^\|.*`chord`.*\| .*`job.call\(name, children\)`/m)
   const { run } = await pythonScene(broker)
   const lines = await run(`import threading
 @queue.task(max_attempts=1)

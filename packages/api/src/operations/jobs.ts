@@ -6,11 +6,14 @@ import { CHOICE_FIELDS, type FlowChoice, type JobChoice, VALUE_LENGTH, WITH_CHIL
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import {
   type AnyJob,
+  type CheckedChild,
   type CheckedJob,
   NEW_JOB_FIELDS,
   NEW_JOBS,
   type NewQueueJob,
+  OWN_CHILDREN,
   QUEUE_SETTINGS,
+  type WithChildren,
   type WithQueueSettings,
 } from '../parts/new-job.js'
 import { type Planned, planned } from '../parts/planned.js'
@@ -25,13 +28,17 @@ export interface AddedJob {
   readonly warning?: string
 }
 
-export const addJob: Operation<AnyJob & WithQueueSettings, AddedJob, CheckedJob & WithQueueSettings> = {
+export const addJob: Operation<
+  AnyJob & WithQueueSettings & WithChildren<Omit<NewQueueJob, 'followUpOf'>>,
+  AddedJob,
+  CheckedJob & WithQueueSettings & WithChildren<CheckedChild>
+> = {
   method: 'POST',
   path: '/v1/jobs',
   jobValuesIn: 'request',
   permission: 'publish',
   summary: 'Enqueues a job in a queue or a group: a message with an id, a state and a result.',
-  input: { ...NEW_JOB_FIELDS, settings: QUEUE_SETTINGS },
+  input: { ...NEW_JOB_FIELDS, settings: QUEUE_SETTINGS, children: OWN_CHILDREN },
   example: '{"queue": ..., "body": ...}',
   answer: {
     description: 'The job is stored durably.',

@@ -75,6 +75,10 @@ export interface TakenItem extends MessageJson {
   readonly attempt: number
   /** The `attempt` whose failure is final. */
   readonly maxAttempts?: number
+  /** How many earlier attempts count as interruptions, and not as failures. Missing: none. */
+  readonly interruptions?: number
+  /** That of the job or its group, if one has it. */
+  readonly maxInterruptions?: number
   /** Present if the message runs at most once, so that a hand-over would make it dead. */
   readonly runsOnce?: true
   /** Present if the message is prefetched: it may start only within so many ms after the request was sent. */
@@ -330,6 +334,8 @@ export const takeMessages: Operation<TakeInput, TakenItems, Defaulted<TakeInput,
           receipt: string('Names this delivery when it is extended or settled.'),
           attempt: count('1 for the first attempt.'),
           maxAttempts: optional(count('The `attempt` whose failure is final.')),
+          interruptions: optional(count('How many earlier attempts count as interruptions. Missing: none.')),
+          maxInterruptions: optional(count('That of the job or its group. Missing: an interruption is a failure.')),
           runsOnce: optional(literal([true], 'Set if it runs at most once, so that a hand-over would make it dead.')),
           startWithinMs: optional(
             count(

@@ -217,6 +217,22 @@ export const NEW_CHILDREN: Field<readonly CheckedChild[]> = newJobs<CheckedChild
   'for more, let each child split its own part',
 )
 
+/** The jobs that a request adds together with their parent. */
+export interface WithChildren<Child> {
+  /** They follow `after` as children. If the parent is a duplicate, they are skipped too. */
+  readonly children?: readonly (Child & WithQueueSettings)[] | undefined
+}
+
+/** The field of {@link WithChildren}. */
+export const OWN_CHILDREN: Field<readonly (CheckedChild & WithQueueSettings)[]> = newJobs<
+  CheckedChild & WithQueueSettings
+>(
+  { queue: required(queueName('The queue, created if needed.')), ...CHILD_FIELDS, settings: QUEUE_SETTINGS },
+  0,
+  ' that are enqueued in the same step, unless this job is a duplicate, and follow `after` as children',
+  'for more, let each child split its own part',
+)
+
 /** A child of a call. */
 export type CalledChild = CheckedChild & WithQueueSettings & { readonly id?: string | undefined }
 

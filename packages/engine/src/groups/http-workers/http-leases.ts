@@ -39,6 +39,9 @@ export interface TakenMessage {
   readonly postponements?: number | undefined
   /** The attempt whose failure is final. */
   readonly maxAttempts?: number | undefined
+  /** How many earlier attempts count as interruptions; undefined: none. */
+  readonly interruptions?: number | undefined
+  readonly maxInterruptions?: number | undefined
   /** Set if the message must not begin again after a hand-over. */
   readonly runsOnce?: true | undefined
   /** Set if the worker starts the message later, or returns it. */
@@ -272,6 +275,8 @@ export class HttpLeases {
           receipt: this.receiptOf(offset)!,
           attempt,
           maxAttempts: lastAttemptOf({ attempt, interruptions }, limits.maxAttempts),
+          interruptions: interruptions || undefined,
+          maxInterruptions: limits.maxInterruptions,
           runsOnce: bearsNoInterruption(limits) || undefined,
           isPrefetched: this.#unstarted.has(lease) || undefined,
           postponements: messages.jobs.postponementsAt(offset) || undefined,

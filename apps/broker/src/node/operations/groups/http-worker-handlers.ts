@@ -155,7 +155,8 @@ function itemsOf({ parts, messages, leaseMs, startWithinMs, tenants }: Taken, { 
     for (let index = 0; index < records.count; index++) {
       const taken = messages.get(records.offsetAt(index))
       if (taken === undefined) continue
-      const { receipt, attempt, maxAttempts, runsOnce, isPrefetched, postponements } = taken
+      const { receipt, attempt, maxAttempts, interruptions, maxInterruptions, runsOnce, isPrefetched, postponements } =
+        taken
       const message = messageJson(header ?? payload, records, index)
       const { kind, tenant: own, attemptTimeoutMs } = jobTraitsOf(records.topic)
       const tenant = tenants ? tenantOf(tenants.by, records.topic, keyAt(records, index)) : own
@@ -164,6 +165,8 @@ function itemsOf({ parts, messages, leaseMs, startWithinMs, tenants }: Taken, { 
         receipt,
         attempt,
         maxAttempts,
+        interruptions,
+        maxInterruptions,
         runsOnce,
         startWithinMs: isPrefetched && startWithinMs,
         postponements,

@@ -16,14 +16,22 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
   const checked = (group: string, job: CheckedInputOf<'addJob'>, caller: Caller) =>
     checkJob(broker, messageBytesMax, group, job, caller)
   return {
-    addJob: async (job, caller) => store([checked(groupNamedBy(job), job, caller)], caller, ([added]) => added!),
+    addJob: async ({ children = [], ...job }, caller) => {
+      const added = mapJobs(children, (child) => checked(groupNamedBy(child), child, caller), 'children')
+      const after = added.length === 0 ? job.after : [...(job.after ?? []), ...added.map(({ id }) => id)]
+      // The first job carries the warning.
+      return store([...added, checked(groupNamedBy(job), { ...job, after }, caller)], caller, (all) => ({
+        ...all[0],
+        ...all.at(-1)!,
+      }))
+    },
     addJobs: async ({ queue, jobs, settings }, caller) => {
       const all = mapJobs(jobs, (job) => checked(groupNamedBy({ queue }), { ...job, settings }, caller))
       return store(all, caller, (added) => ({ jobs: added }))
     },
   }
 
-  /** Stores jobs of one group as an atomic unit. */
+  /** Stores jobs as an atomic unit. Warnings are about the group of the last one. */
   async function store<Answer>(
     all: readonly CheckedJob[],
     caller: Caller,
@@ -31,8 +39,8 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
   ): Promise<Answer> {
     const { requester, memory, warn } = caller
     const batches = batchesOf(broker, messageBytesMax, all, caller)
-    const { group, settings } = batches[0]!.jobs
-    if (settings) completeGroupSettings(group, settings)
+    for (const { jobs } of batches) if (jobs.settings) completeGroupSettings(jobs.group, jobs.settings)
+    const { group, settings } = all.at(-1)!.terms
     const warning = queueNameWarning(queueOf(group) ?? '')
     const warns = warning !== undefined && broker.listing.settingsOf(group) === undefined
     const outcomeOf = ({ knownJobs }: Stored) => {

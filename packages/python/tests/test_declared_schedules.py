@@ -1,0 +1,79 @@
+"""The schedules that tasks declare, through deployments. The rounds of the workers are run by hand."""
+
+import os
+import unittest
+import uuid
+from types import SimpleNamespace
+
+from offline import client
+
+import gomq
+from gomq._declared_schedules import DeclaredSchedules
+
+URL = os.environ.get('GOMQ_URL')
+TWO, THREE = '0 2 * * *', '0 3 * * *'
+
+
+class DeclarationTest(unittest.TestCase):
+    def test_a_wrong_declaration_is_refused_at_import(self):
+        for advice, options, function in [
+            ('missing a required argument', {'schedule': {'cron': TWO}}, lambda day: None),
+            ('leave it out', {'schedule': {'cron': TWO, 'version': 2}}, lambda: None),
+            ('cannot give its jobs unique', {'schedule': {'cron': TWO}, 'unique': 'one'}, lambda: None),
+            ('exception class', {'retry_for': [OSError]}, lambda: None),
+        ]:
+            with self.subTest(advice), self.assertRaisesRegex(TypeError, advice):
+                client.queue('declared').task(**options)(function)
+
+
+@unittest.skipUnless(URL, 'needs a broker')
+class DeploymentTest(unittest.TestCase):
+    def setUp(self):
+        own = gomq.connect(URL)
+        self.addCleanup(own.close)
+        self.queue = own.queue(f'q{uuid.uuid4().hex}')
+
+    def start(self, **crons):
+        handlers = {kind: SimpleNamespace(task_options={'schedule': {'cron': cron}}) for kind, cron in crons.items()}
+        worker = DeclaredSchedules(self.queue._transport, self.queue.name, {}, handlers)
+        worker.run_round()
+        return worker
+
+    def stored(self):
+        return {each.name.removeprefix('declared:'): each.when['cron'] for each in self.queue.schedules()}
+
+    def run_rounds(self, count, *workers):
+        for worker in workers * count:
+            worker.run_round()
+
+    def test_an_old_worker_undoes_nothing_even_if_it_restarts(self):
+        old = self.start(report=TWO, dropped=TWO)
+        new = self.start(report=THREE, added=TWO)
+        restarted = self.start(report=TWO, dropped=TWO)
+        for worker in (old, restarted, new) * 6:
+            self.assertEqual(self.stored(), {'report': THREE, 'dropped': TWO, 'added': TWO})
+            worker.run_round()
+        self.run_rounds(4, new)
+        self.assertEqual(self.stored(), {'report': THREE, 'added': TWO})
+
+    def test_a_rollback_counts_when_the_newer_workers_are_gone(self):
+        self.start(report=TWO)
+        self.start(report=THREE, added=TWO)
+        self.run_rounds(3, self.start(report=TWO))
+        self.assertEqual(self.stored(), {'report': TWO})
+
+    def test_the_last_declared_schedule_is_removed_and_others_stay(self):
+        self.queue.schedule('by hand', {'cron': TWO})
+        self.queue.schedule('weekly', {'cron': TWO})
+        self.start(report=TWO)
+        self.run_rounds(3, self.start())
+        self.assertEqual(self.stored(), {'by hand': TWO, 'weekly': TWO})
+
+    def test_a_confirmation_does_not_move_the_next_run(self):
+        handlers = {'sync': SimpleNamespace(task_options={'schedule': {'every_ms': 3_600_000}})}
+        worker = DeclaredSchedules(self.queue._transport, self.queue.name, {}, handlers)
+        times = set()
+        for _ in range(5):
+            worker.run_round()
+            times.add(self.queue.get_schedule('declared:sync').next_run_at)
+        self.assertEqual(len(times), 1)
