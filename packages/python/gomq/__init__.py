@@ -24,6 +24,7 @@ from ._errors import (
 from ._filter import JobFilter
 from ._found import FoundJob
 from ._handle import JobHandle, JobStatus, OutputItem, Step
+from ._hooks import Hook, add_hook
 from ._job import AsyncJob, Handler, Job
 from ._options import JobOptions, NewJob, QueueSettings, ScheduledJobOptions, ScheduleTimes, TaskOptions
 from ._schedules import Schedule
@@ -40,10 +41,11 @@ __all__ = [
     'AsyncJobHandle',
     'AsyncQueue',
     'Client',
-    'FoundJob',
     'FailJob',
+    'FoundJob',
     'GomqError',
     'Handler',
+    'Hook',
     'InvalidValueError',
     'Job',
     'JobCancelledError',
@@ -70,6 +72,7 @@ __all__ = [
     'UnavailableError',
     'WaitTimeoutError',
     'WorkOptions',
+    'add_hook',
     'connect',
     'connect_async',
     'current_job',

@@ -7,12 +7,13 @@ import difflib
 import re
 from collections.abc import Collection, Iterable, Mapping
 from contextvars import ContextVar
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Any, Generic, Literal, Protocol, TypedDict, cast
 
 from ._arrival import payload_snapshot
 from ._errors import InvalidValueError
+from ._hooks import hooks
 from ._results import Result_co, restored_if_fit, result_hints
 
 # The id of the job whose handler is running. A full broker keeps room for the jobs that handlers add.
@@ -142,7 +143,19 @@ class NewJob(Generic[Result_co]):
 def new_job(
     queue: str, value: object, options: Mapping[str, Any], settings: Mapping[str, object] | None = None
 ) -> NewJob:
-    """Checks the options, and copies the value. Raises TypeError or InvalidValueError."""
+    """Checks the options, copies the value, and calls the hooks. Raises TypeError or InvalidValueError."""
+    job = _checked_job(queue, value, options, settings)
+    if not hooks:
+        return job
+    headers = dict(options.get('headers') or {})
+    for hook in hooks:
+        hook.on_new_job(queue, headers)
+    return replace(job, _fields={**job._fields, 'headers': headers or None})
+
+
+def _checked_job(
+    queue: str, value: object, options: Mapping[str, Any], settings: Mapping[str, object] | None
+) -> NewJob:
     fields = fields_of({**options, 'after': None, 'headers': None}, JobOptions.__annotations__)
     fields['headers'] = options.get('headers') and dict(options['headers'])
     if options.get('after') is not None:
@@ -168,7 +181,7 @@ def new_schedule(
         raise TypeError(
             f'a schedule cannot give its jobs {option}; it takes {", ".join(ScheduledJobOptions.__annotations__)}'
         )
-    return new_job(queue, value, options)._item(queue=queue, name=name, **times)
+    return _checked_job(queue, value, options, None)._item(queue=queue, name=name, **times)
 
 
 def job_options_in(options: TaskOptions) -> JobOptions:

@@ -11,6 +11,7 @@ from typing import Any
 
 from ._arguments import restore_value
 from ._current import as_current
+from ._hooks import inside_hooks
 from ._job import AsyncJob, Job
 from ._step_runners import AtExit
 
@@ -58,7 +59,14 @@ class Program:
     def call(self, job: Job, watch: contextlib.AbstractContextManager[None] = _UNWATCHED) -> object:
         """Runs the handler in `watch`, inside `around`. Returns None if `around` has swallowed an exception."""
         job._steps.handler_thread = threading.get_ident()
-        with as_current(job), AtExit(job._steps.suspend), self._around(job), watch, AtExit(job._steps.end):
+        with (
+            as_current(job),
+            AtExit(job._steps.suspend),
+            _inside_hooks(job),
+            self._around(job),
+            watch,
+            AtExit(job._steps.end),
+        ):
             return _checked(self._call_handler(job))
         return None
 
@@ -69,6 +77,7 @@ class Program:
         job._steps.handler_task = asyncio.current_task()
         async with AtExit(job._steps.suspend), contextlib.AsyncExitStack() as stack:
             stack.enter_context(as_current(job))
+            stack.enter_context(_inside_hooks(job))
             if isinstance(manager := self._around(job), contextlib.AbstractAsyncContextManager):
                 await stack.enter_async_context(manager)
             else:
@@ -99,6 +108,10 @@ def is_async(function: object) -> bool:
 
 def is_generator(function: object) -> bool:
     return inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function)
+
+
+def _inside_hooks(job: Job | AsyncJob) -> contextlib.AbstractContextManager[None]:
+    return inside_hooks(lambda hook: hook.around_job(job))
 
 
 def _checked(result: object) -> object:

@@ -14,6 +14,7 @@ from typing import Any, Literal, NoReturn
 
 from ._answers import Parent, value_of
 from ._errors import GomqError, InvalidValueError, JobStopped, NoRoomError
+from ._hooks import inside_hooks
 from ._messages import BeginStep, ResumeSteps, StoreError, StoreStep
 from ._results import restored_if_fit
 from ._step_errors import StepErrors, members_of
@@ -91,7 +92,8 @@ class Steps:
                     await self._begin()
                     await self._store_caught(name)
                     begun_at = time.monotonic()
-                    result = await self._call_function(name, lambda: function(*args, **kwargs))
+                    with inside_hooks(lambda hook: hook.around_step(name)):
+                        result = await self._call_function(name, lambda: function(*args, **kwargs))
                     duration_ms = round((time.monotonic() - begun_at) * 1000)
                     request = StoreStep(name, encoded_step_result(result, hint), duration_ms)
                     self._stores[name] = self._parent.ask(self._receipt, request)

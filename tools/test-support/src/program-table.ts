@@ -26,6 +26,7 @@ export type ProgramName =
   | 'python3'
   | 'python-oldest'
   | 'python-newest'
+  | 'python-otel'
   | 'fastapi'
   | 'pip'
   | 'ruff'
@@ -68,6 +69,12 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     environment: 'python-oldest',
   },
   'python-newest': { files: ['python3.15'], conda: 'python=3.15', environment: 'python-newest' },
+  'python-otel': {
+    files: ['python3.13'],
+    imports: 'opentelemetry.sdk.trace',
+    conda: 'python=3.13 opentelemetry-sdk',
+    environment: 'python-otel',
+  },
   fastapi: {
     files: ['python3.10'],
     imports: 'fastapi, uvicorn',

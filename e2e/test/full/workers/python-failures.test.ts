@@ -27,7 +27,8 @@ test.for([
     'job.save_checkpoint(job.attempt) or decline()': '2 2 JobDeadError: Declined: card 7',
     "job.fail('no such user')": '1 None JobDeadError: no such user',
     "job.nack(reason='busy')": '2 None JobDeadError: busy',
-    "job.call('part', queue.prepare('decline()', max_attempts=1, kind='part'))": '0 None JobDeadError: its child .* is dead',
+    "job.call('part', queue.prepare('decline()', max_attempts=1, kind='part'))":
+      '0 None JobDeadError: its child .* is dead',
     'os._exit(3)': "2 None JobDeadError: the handler's process exited with code 3",
   }
   await resultOf(queue, 'job.attempt > 1 or decline()')
