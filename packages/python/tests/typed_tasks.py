@@ -24,6 +24,14 @@ async def look_up(id: int) -> Order:
     return Order(id)
 
 
+@shop.task(retry_for=(OSError, KeyError), schedule={'cron': '@daily'})
+def sweep() -> int:
+    assert_type(gomq.current_job(), gomq.Job)
+    sweep.using(after=[refund.prepare(Order(1)), look_up.enqueue(1)]).enqueue()
+    sweep.using(retry_for=OSError)  # type: ignore[call-arg]
+    raise gomq.RetryJob(delay_ms=5000)
+
+
 async def fetch(id: int) -> Order:
     return Order(id)
 
