@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
+import { addUser, ROOT } from '../../support/clients/users.js'
 import { readPage } from '../../support/installing/doc-pages.js'
+import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { sharedBroker } from '../../support/processes/shared-broker.js'
 import { pythonScene, resultOf } from '../../support/workers/python-scene.js'
 import { skipWithoutPython } from '../../support/workers/worker-process.js'
@@ -80,6 +82,28 @@ test("on_dead leaves a queue its own dead-letter topic, and ignores other queues
   await expect.poll(() => worker.stdout).toBe('2 / 0\n')
   const group = await fetch(`${broker.httpUrl}/v1/groups?name=$queues/${own.queue.name}`)
   expect(await group.json()).toMatchObject({ items: [{ deadLetterTopic: 'failures' }] })
+})
+
+test('on_dead works with the permissions that the reference names, and names them to a user who lacks them', async () => {
+  await using guarded = await BrokerProcess.start()
+  await addUser(guarded.httpUrl, { ...ROOT, publish: ['#'], subscribe: ['#'], administer: ['#'] })
+  const [password, topics] = ['a long password', ['scans', 'dead/queues/scans']]
+  await addUser(guarded.httpUrl, { name: 'old', password, publish: ['scans'], subscribe: ['scans'] }, ROOT)
+  const rights = { publish: topics, subscribe: topics, administer: ['dead/queues/scans'] }
+  await addUser(guarded.httpUrl, { name: 'new', password, ...rights }, ROOT)
+  const { start } = await pythonScene(broker)
+  const worker =
+    start(`def scans(user): return gomq.connect('${guarded.httpUrl}', user=user, password='${password}').queue('scans')
+def run(job): raise gomq.FailJob('torn')
+def on_dead(job, error): print(job.kind, error, flush=True)
+if __name__ == '__main__':
+    scans('old').add(1, kind='page')
+    attempt(lambda: scans('old').work(run, on_dead=on_dead))
+    sys.stdout.flush()
+    scans('new').work(run, on_dead=on_dead)`)
+  await expect
+    .poll(() => worker.stdout)
+    .toMatch(/^GomqError NOT_AUTHORIZED .*dead\/queues\/scans.*\npage FailJob: torn\n$/)
 })
 
 test("nack uses an attempt, and its delay replaces the queue's", async () => {
