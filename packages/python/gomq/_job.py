@@ -93,8 +93,8 @@ class BaseJob(Generic[_Done, _Value]):
         self._retry_for: RetryFor | None = None
         self._handler_seconds = 0.0
         self._enqueued_at_ms: float = item.get('timestamp', math.inf)
-        # What the handler has given to `nack` or `fail`.
-        self._failure_reason: str | None = None
+        # The first call of `postpone`, `nack` or `fail`.
+        self._decision: Decision | None = None
 
     def __repr__(self) -> str:
         return f'<Job {self.id} of {self.queue}, attempt {self.attempt}>'
@@ -229,8 +229,8 @@ class BaseJob(Generic[_Done, _Value]):
         # The first decision counts, and the suspension for a call is sent only when the handler has ended.
         if not (isinstance(report, Decision) and self._steps.suspends):
             self._parent.tell(self._receipt, report)
-            if isinstance(report, Decision) and 'reason' in report.outcome:
-                self._failure_reason = str(report.outcome['reason'])
+            if isinstance(report, Decision):
+                self._decision = self._decision or report
         return self._done(None)
 
     def _save(self, request: Request) -> _Done:

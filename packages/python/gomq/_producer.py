@@ -183,10 +183,12 @@ class Producer:
         return new
 
     def _add(self, job: NewJob, deadline: float) -> JobHandle:
-        request = job._item(
+        return self._handle_of(self._enqueue('jobs', self._request_of(job), deadline))
+
+    def _request_of(self, job: NewJob) -> dict[str, object]:
+        return job._item(
             queue=self.name, settings=self._settings or None, followUpOf=running_job.get(), exactIntegers=True
         )
-        return self._handle_of(self._enqueue('jobs', request, deadline))
 
     def _add_all(self, jobs: list[NewJob], deadline: float) -> list[JobHandle]:
         if not jobs:

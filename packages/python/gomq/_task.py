@@ -11,9 +11,10 @@ from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec,
 from ._arguments import Arguments
 from ._async_handle import AsyncJobHandle, add_async
 from ._declared_schedules import declared_schedule
-from ._handle import JobHandle
+from ._handle import JobHandle, deadline_in
 from ._job import AsyncJob, BaseJob, Handlers, Job
 from ._options import JobOptions, NewJob, ScheduleTimes, TaskOptions, fields_of, job_options_in
+from ._outbox import add_to_transaction
 from ._producer import Producer
 from ._program import is_async
 from ._results import result_hints
@@ -116,12 +117,16 @@ class Task(Generic[_P, _Result]):
     def enqueue(self, /, *args: _P.args, **kwargs: _P.kwargs) -> JobHandle[_Result]:
         """Adds a job that calls the function with these arguments. Returns and raises as `Queue.add` does.
 
+        Inside a transaction of Django, the job exists exactly if that commits.
+
         Raises:
             TypeError: An argument is missing or unknown.
             InvalidValueError: An argument cannot be stored, or does not fit its annotation.
         """
         hint = self._arguments.result_hint
-        return self.queue.add(self._arguments.payload_of(args, kwargs), **self._options)._returning(hint)
+        if id := add_to_transaction(self.queue, job := self.prepare(*args, **kwargs)):
+            return self.job(id)
+        return self.queue._add(job, deadline_in(self.queue._timeout))._returning(hint)
 
     async def enqueue_async(self, /, *args: _P.args, **kwargs: _P.kwargs) -> AsyncJobHandle[_Result]:
         """Like `enqueue`, for asyncio."""

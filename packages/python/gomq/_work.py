@@ -5,10 +5,12 @@ from __future__ import annotations
 import difflib
 import threading
 from collections.abc import Callable, Mapping
-from typing import TYPE_CHECKING, Any, Protocol, TypedDict
+from typing import TYPE_CHECKING, Any, Protocol, TypedDict, cast
 
 from ._declared_schedules import DeclaredSchedules
 from ._job import Handlers
+from ._outbox import sweeping
+from ._producer import Producer
 from ._program import Around, OnDead, Program, is_async
 from ._source import Source
 from ._transport import Transport
@@ -93,7 +95,8 @@ def work(*queues: Servable | tuple[Servable, Handlers], **options: Unpack[WorkOp
         timeout=options.get('timeout'),
         max_jobs=options.get('max_jobs'),
     )
-    worker.run(options.get('close_timeout', 20), options.get('until'))
+    with sweeping([cast(Producer, each[0] if isinstance(each, tuple) else each) for each in queues]):
+        worker.run(options.get('close_timeout', 20), options.get('until'))
 
 
 def _by_queue(sources: list[Source]) -> list[list[Source]]:

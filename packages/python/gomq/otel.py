@@ -59,8 +59,8 @@ class _Tracing(Hook):
             with _span(f'process {job.queue}', attributes, kind=trace.SpanKind.CONSUMER, links=links) as span:
                 yield
                 # A handler may call `nack` or `fail` without raising.
-                if job._failure_reason is not None:
-                    _mark_failed(span, 'Error', job._failure_reason)
+                if job._decision is not None and 'reason' in job._decision.outcome:
+                    _mark_failed(span, 'Error', str(job._decision.outcome['reason']))
         finally:
             context.detach(token)
 

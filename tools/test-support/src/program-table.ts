@@ -36,6 +36,7 @@ export type ProgramName =
   | 'celery'
   | 'django'
   | 'django-backport'
+  | 'sqlalchemy'
   | 'prometheus'
   | 'promtool'
   | 'nginx'
@@ -106,6 +107,12 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     imports: 'django_tasks, psycopg',
     conda: 'python=3.10 django=5.2 django-tasks psycopg',
     environment: 'python-oldest',
+  },
+  sqlalchemy: {
+    files: ['python3.13'],
+    imports: 'sqlalchemy, greenlet, psycopg, asyncpg, aiosqlite',
+    conda: 'python=3.13 sqlalchemy greenlet psycopg asyncpg aiosqlite',
+    environment: 'django',
   },
   prometheus: { debian: 'prometheus' },
   promtool: { debian: 'prometheus' },

@@ -25,6 +25,7 @@ async function startProject(django: Django, context: TestContext, env: (folder: 
 
 test.for(DJANGOS)('the backend passes its tests with %s and a real worker', async (django, context) => {
   const { manage } = await startProject(django, context, (folder) => ({ SHOP_SIGNALS: join(folder, 'signals') }))
+  expect(await manage('migrate').exitCode).toBe(0)
   const hooks = ['--setup=shop.extra:set_up', '--around=shop.extra:around']
   const worker = manage('gomq_worker', 'shop.extra', '--queues=default,retried', '--concurrency=2', ...hooks)
   const tests = manage('test')

@@ -8,11 +8,11 @@ GOMQ_URL = os.environ['GOMQ_URL']
 TASKS = {
     'default': {
         'BACKEND': 'gomq.django.backend.TaskBackend',
-        'QUEUES': ['default', 'retried', 'idle'],
+        'QUEUES': ['default', 'retried', 'idle', 'closing'],
         'OPTIONS': {
             'urls': GOMQ_URL,
+            'task_options': {'shop.tasks.version': {'tenant': 'ann', 'max_attempts': 4}},
             'queue_settings': {
-                'default': {'max_attempts': 1},
                 'retried': {'max_attempts': 2, 'retry': {'delays_ms': [5]}},
             },
         },

@@ -12,7 +12,7 @@ from .tasks import bill
 @transaction.atomic
 def place_order(request, cents):
     order = Order.objects.create(cents=cents)
-    # The job is stored after the commit, so the task finds its order.
+    # The job commits with the order, even while the broker is down.
     billing = bill.enqueue(order.id)
     return JsonResponse({'order': order.id, 'billing': billing.id}, status=201)
 

@@ -2,7 +2,14 @@ import { JOB_AFTER_MAX, JOB_WAIT_MS_MAX } from '@gomq/protocol'
 import { digits, flag, required } from '../field.js'
 import type { Operation } from '../operation.js'
 import { queueName } from '../parts/group-fields.js'
-import { CHOICE_FIELDS, type FlowChoice, type JobChoice, VALUE_LENGTH, WITH_CHILDREN } from '../parts/job-choice.js'
+import {
+  CHOICE_FIELDS,
+  type FlowChoice,
+  type JobChoice,
+  jobId,
+  VALUE_LENGTH,
+  WITH_CHILDREN,
+} from '../parts/job-choice.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import {
   type AnyJob,
@@ -22,29 +29,41 @@ import { boolean, count, list, nullable, object, optional, string } from '../sha
 /** A job that is stored. */
 export interface AddedJob {
   readonly id: string
-  /** Whether `id` is that of an earlier job with the same `unique` or `dedupeId`. */
+  /** Whether `id` is that of an earlier job with the same `id`, `unique` or `dedupeId`. */
   readonly isDuplicate: boolean
   /** Set if the job has made a queue whose name seems mistyped. */
   readonly warning?: string
 }
 
+/** What only a single job has. */
+interface SingleJob<Child> extends WithQueueSettings, WithChildren<Child> {
+  readonly id?: string | undefined
+}
+
 export const addJob: Operation<
-  AnyJob & WithQueueSettings & WithChildren<Omit<NewQueueJob, 'followUpOf'>>,
+  AnyJob & SingleJob<Omit<NewQueueJob, 'followUpOf'>>,
   AddedJob,
-  CheckedJob & WithQueueSettings & WithChildren<CheckedChild>
+  CheckedJob & SingleJob<CheckedChild>
 > = {
   method: 'POST',
   path: '/v1/jobs',
   jobValuesIn: 'request',
   permission: 'publish',
   summary: 'Enqueues a job in a queue or a group: a message with an id, a state and a result.',
-  input: { ...NEW_JOB_FIELDS, settings: QUEUE_SETTINGS, children: OWN_CHILDREN },
+  input: {
+    ...NEW_JOB_FIELDS,
+    settings: QUEUE_SETTINGS,
+    id: jobId(
+      "The job's id: 24 random hexadecimal digits in lower case. While the broker keeps a job with this id, no second one is added. By default the broker chooses it.",
+    ),
+    children: OWN_CHILDREN,
+  },
   example: '{"queue": ..., "body": ...}',
   answer: {
     description: 'The job is stored durably.',
     shape: object<AddedJob>({
       id: string(),
-      isDuplicate: boolean('Whether `id` is that of an earlier job with the same `unique` or `dedupeId`.'),
+      isDuplicate: boolean('Whether `id` is that of an earlier job with the same `id`, `unique` or `dedupeId`.'),
       warning: optional(string('Set if the job created a queue whose name seems mistyped.')),
     }),
   },

@@ -30,7 +30,7 @@ class Call:
     """A schedule or another language gives only `args` and `kwargs`. Times are in seconds since 1970.
 
     Attributes:
-        id: The id of the task's result, and the job's `unique` name. The job's own id is unknown until the commit.
+        id: The id of the task's result in a job that gomq 0.3 has stored. Other results have their job's id.
         priority: Django's, which is finer than the job's.
     """
 

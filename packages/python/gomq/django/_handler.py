@@ -11,20 +11,20 @@ from typing import Any
 from asgiref.sync import sync_to_async
 from django.utils import timezone
 
-from .._errors import InvalidValueError
+from .._errors import InvalidValueError, JobDeadError, JobStopped
 from .._job import AsyncJob, BaseJob, Job
 from .._program import is_async
 from .._results import NoResult
 from ._call import Call, update
 from ._declared import declared_task, declared_tasks
-from ._framework import SUCCESSFUL, Status, base, normalize_json, signals
+from ._framework import SUCCESSFUL, Status, base, normalize_json, signals, task_backends
 from ._progress import RAISED, worker_id
 
 
-def handlers_of(backend: Any) -> dict[str, Any]:
+def handlers_of(backend: Any, queue: str) -> dict[str, Any]:
     """A handler for each declared task. `using` can send any task to any queue of any backend."""
     return {
-        path: (_AsyncHandler if is_async(task.func) else _Handler)(path, backend.alias, type(backend))
+        path: (_AsyncHandler if is_async(task.func) else _Handler)(path, backend.alias, queue, type(backend))
         for path, task in declared_tasks().items()
     }
 
@@ -33,7 +33,17 @@ def handlers_of(backend: Any) -> dict[str, Any]:
 class _Target:
     path: str
     backend: str
+    queue: str
     sender: type
+
+    @property
+    def task_options(self) -> dict[str, Any]:
+        """What the worker applies. Only the task's own queue has its schedule."""
+        task = declared_task(self.path)
+        options: dict[str, Any] = task_backends[self.backend]._options_of(task)
+        if 'schedule' in options and (task.backend, task.queue_name) == (self.backend, self.queue):
+            return options
+        return {'retry_for': options.get('retry_for')}
 
 
 class _Handler(_Target):
@@ -75,7 +85,6 @@ class _Attempt:
         self._job = job
         self._sender = target.sender
         self._result = call.result(declared_task(target.path), target.backend, job.queue, job.id)
-        self._is_last = job.attempt >= job.max_attempts
 
     def start(self) -> None:
         now = timezone.now()
@@ -90,19 +99,27 @@ class _Attempt:
         return task.func(*context, *self._result.args, **self._result.kwargs)
 
     def succeed(self, value: object) -> None:
-        self._finish(status=SUCCESSFUL, finished_at=timezone.now(), _return_value=value)
+        if self._job._decision is not None:
+            self.fail(JobDeadError(str(self._job._decision.outcome.get('reason')), 'JOB_DEAD'))
+        elif not self._job.stop.is_requested:
+            self._finish(status=SUCCESSFUL, _return_value=value)
 
     def fail(self, error: BaseException) -> None:
+        # The job of a stopped attempt may go on elsewhere.
+        if self._job.stop.is_requested or isinstance(error, JobStopped):
+            return
         path = f'{type(error).__module__}.{type(error).__qualname__}'
-        self._job.log(RAISED + path)
-        errors = [base.TaskError(exception_class_path=path, traceback=''.join(traceback.format_exception(error)))]
-        if self._is_last:
-            self._finish(status=Status.FAILED, finished_at=timezone.now(), errors=errors)
-        else:
-            self._finish(status=Status.READY, errors=errors)
+        if self._job._decision is None:
+            self._job.log(RAISED + path)
+        outcome = self._job._decision.outcome if self._job._decision else self._job._failure_of(error)
+        if outcome['outcome'] == 'dead' or (
+            outcome['outcome'] == 'retry' and self._job.attempt >= self._job.max_attempts
+        ):
+            text = ''.join(traceback.format_exception(error))
+            self._finish(status=Status.FAILED, errors=[base.TaskError(exception_class_path=path, traceback=text)])
 
     def _finish(self, **fields: object) -> None:
-        update(self._result, **fields)
+        update(self._result, finished_at=timezone.now(), **fields)
         signals.task_finished.send_robust(self._sender, task_result=self._result)
 
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import bisect
 import dataclasses
+import json
 import re
 import time
-import uuid
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from django.core import checks
@@ -16,21 +16,30 @@ from django.db import connections
 from .._client import Client, connect
 from .._errors import GomqError
 from .._handle import deadline_in
-from .._options import JobOptions
+from .._options import ScheduleTimes, job_options_in
 from .._task import Queue, other_tasks
-from .._values import snapshot, value_in
+from .._values import value_in
 from ._call import Call, new_result, time_of, update
 from ._declared import declared_task
-from ._framework import BaseTaskBackend, TaskResultDoesNotExist, signals, task_backends
+from ._framework import BaseTaskBackend, TaskResultDoesNotExist, normalize_json, signals, task_backends
 from ._handler import handlers_of
 from ._progress import apply_progress
+from ._table import Table
+from ._task import Task, check_options, job_options
+from ._transactions import add_on_commit
 
-__all__ = ['TaskBackend']
+__all__ = ['TaskBackend', 'job_options']
 
-# The lowest of Django's priorities for each of the broker's, from 1 to 9. Small numbers are the most used.
-_PRIORITY_FLOORS = (-49, -9, -1, 0, 1, 2, 5, 10, 50)
+# The lowest of Django's priorities for each of the broker's ten. Small numbers are the most used.
+_PRIORITIES = (-100, -10, 0, 1, 2, 5, 10, 20, 30, 50)
 
-_RESULT_ID = re.compile('[0-9a-f]{32}')
+# As with Django's own backends, a task that raises has failed. A lost worker is no failure of the task.
+_ONE_ATTEMPT = {'max_attempts': 1, 'max_interruptions': 3}
+
+# The keys of OPTIONS that are no arguments of `connect`.
+_OWN_OPTIONS = ('queue_settings', 'task_options', 'priorities')
+
+_JOB_ID = re.compile('[0-9a-f]{24}')
 
 # By their arguments. Django makes a backend for each thread, and under ASGI for each request.
 _clients: dict[str, Client] = {}
@@ -39,43 +48,57 @@ _clients: dict[str, Client] = {}
 class TaskBackend(BaseTaskBackend):
     """Stores each task as a job, whose kind is the path of the task's function.
 
-    `OPTIONS` has the arguments of `gomq.connect`, and in `queue_settings` the settings of each queue by its name.
+    `OPTIONS` has the arguments of `gomq.connect`, and also:
+
+    - `queue_settings`: the settings of each queue, by its name;
+    - `task_options`: the job options of each task, by its path;
+    - `priorities`: up to ten of Django's priorities that must keep their order.
     """
 
+    task_class = Task
     supports_async_task = True
     supports_defer = True
     supports_get_result = True
     supports_priority = True
 
     def enqueue(self, task: Any, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
-        """Inside a transaction, the job is stored after the commit. Until then `enqueued_at` is None."""
-        self.validate_task(task)
-        result = new_result(task, self.alias, Call(list(args), dict(kwargs), uuid.uuid4().hex))
-        # Invalid arguments must raise before the commit.
-        arguments = snapshot([result.args, result.kwargs], 'an argument')
-        queue = self._queue(task.queue_name)
-        call = Call(arguments[0], arguments[1], result.id, int(task.priority))
-        options: JobOptions = {'kind': task.module_path, 'unique': result.id}
-        options['priority'] = bisect.bisect_right(_PRIORITY_FLOORS, task.priority)
+        """Inside a transaction, the job exists exactly if that commits. Until then `enqueued_at` is None."""
+        call, options = self._call_of(task, args, kwargs), job_options_in(self._options_of(task))
+        call = dataclasses.replace(call, enqueued_at=time.time_ns() // 1_000_000 / 1000)
         if task.run_after is not None:
             call = dataclasses.replace(call, run_after=task.run_after.timestamp())
             options['deliver_at'] = task.run_after.astimezone()
+        queue = self._queue(task.queue_name)
+        job = queue.prepare(_payload_of(call), **options)
+        result = new_result(task, self.alias, dataclasses.replace(call, enqueued_at=None))
 
-        def store() -> None:
-            now = time.time_ns() // 1_000_000 / 1000
-            queue.add(vars(dataclasses.replace(call, enqueued_at=now)), **options)
-            update(result, enqueued_at=time_of(now))
+        def announce() -> None:
+            update(result, enqueued_at=time_of(call.enqueued_at))
             signals.task_enqueued.send_robust(type(self), task_result=result)
 
-        _after_commit(store)
+        if id := add_on_commit(queue, job, announce):
+            update(result, id=id)
+        else:
+            update(result, id=queue._add(job, deadline_in(queue._timeout)).id)
+            announce()
         return result
 
+    def schedule(
+        self, task: Any, name: str, when: ScheduleTimes, args: Sequence[Any], kwargs: Mapping[str, Any]
+    ) -> None:
+        """See `Task.schedule`."""
+        payload = _payload_of(self._call_of(task, args, kwargs))
+        options: Any = job_options_in(self._options_of(task))
+        self._queue(task.queue_name).schedule(name, when, payload, **options)
+
     def get_result(self, result_id: str) -> Any:
-        """Finds a result for as long as its queue keeps the job."""
-        for job in self._jobs(str(result_id)):
+        """Finds a result while it is in the outbox, and then for as long as its queue keeps the job."""
+        id = str(result_id)
+        # A row may reach the broker, and be deleted, between the first two looks.
+        if _JOB_ID.fullmatch(id) and (job := self._job(id) or _job_in_outbox(id) or self._job(id)):
             call, task = Call.of(value_in(job)), declared_task(job['kind'] or '')
-            if job['queue'] in self.queues and call and task and (call.id or job['id']) == result_id:
-                result = call.result(task, self.alias, job['queue'], job['id'])
+            if job['queue'] in self.queues and call and task:
+                result = dataclasses.replace(call, id=None).result(task, self.alias, job['queue'], id)
                 apply_progress(result, job)
                 return result
         raise TaskResultDoesNotExist(result_id)
@@ -96,8 +119,30 @@ class TaskBackend(BaseTaskBackend):
                     raise ValueError(f'queue_settings has {name!r}, which is not in QUEUES')
             for name in self.queues:
                 self._queue(name)
+            for options in self.options.get('task_options', {}).values():
+                check_options(options)
+            self._priorities()
         except (TypeError, ValueError, OSError) as error:
             yield checks.Error(f'The OPTIONS of {setting} are not valid: {error}.', id='gomq.E002')
+
+    def _call_of(self, task: Any, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Call:
+        self.validate_task(task)
+        return Call(normalize_json(list(args)), normalize_json(dict(kwargs)), priority=int(task.priority))
+
+    def _options_of(self, task: Any) -> Any:
+        """The `TaskOptions` from the settings and from the task, with the defaults."""
+        options = {**self.options.get('task_options', {}).get(task.module_path, {}), **getattr(task, 'job_options', {})}
+        given = {**self._queue_settings().get(task.queue_name, {}), **options}
+        if 'max_attempts' not in given:
+            options.update({name: value for name, value in _ONE_ATTEMPT.items() if name not in given})
+        level = max(0, bisect.bisect_right(self._priorities(), task.priority) - 1)
+        return {**options, 'kind': task.module_path, 'priority': level}
+
+    def _priorities(self) -> list[int]:
+        priorities = sorted(set(self.options.get('priorities', _PRIORITIES)))
+        if len(priorities) > len(_PRIORITIES):
+            raise ValueError(f'priorities has {len(priorities)} numbers, and the broker has {len(_PRIORITIES)} levels')
+        return priorities
 
     def _queue(self, name: str) -> Queue:
         return self._client().queue(name, **self._queue_settings().get(name, {}))
@@ -106,45 +151,40 @@ class TaskBackend(BaseTaskBackend):
         return dict(self.options.get('queue_settings', {}))
 
     def _client(self) -> Client:
-        arguments = {name: value for name, value in self.options.items() if name != 'queue_settings'}
+        arguments = {name: value for name, value in self.options.items() if name not in _OWN_OPTIONS}
         if (key := repr(arguments)) not in _clients:
             _clients[key] = connect(**arguments)
         return _clients[key]
 
-    def _jobs(self, result_id: str) -> Iterator[Mapping[str, Any]]:
-        """The jobs that may have this result. That of a schedule or of another language has the job's own id."""
-        client = self._client()
-        by_name = [{'queue': queue, 'name': result_id} for queue in sorted(self.queues)]
-        for query in by_name if _RESULT_ID.fullmatch(result_id) else [{'id': result_id}]:
-            try:
-                yield client._transport.request(
-                    'GET', 'jobs', {**query, 'exactIntegers': 'true'}, deadline=deadline_in(client._timeout)
-                )
-            except GomqError as error:
-                if error.code not in ('NO_SUCH_JOB', 'NO_SUCH_GROUP', 'INVALID_ARGUMENT'):
-                    raise
+    def _job(self, id: str) -> Any:
+        client, query = self._client(), {'id': id, 'exactIntegers': 'true'}
+        try:
+            return client._transport.request('GET', 'jobs', query, deadline=deadline_in(client._timeout))
+        except GomqError as error:
+            if error.code != 'NO_SUCH_JOB':
+                raise
+            return None
 
 
 def served_queues() -> Iterator[tuple[Queue, dict[str, Any]]]:
     """The queues of all backends of this class, each with its handlers."""
     for backend in task_backends.all():
-        if isinstance(backend, TaskBackend) and (handlers := handlers_of(backend)):
-            yield from ((backend._queue(name), handlers) for name in sorted(backend.queues))
+        for name in sorted(backend.queues) if isinstance(backend, TaskBackend) else ():
+            if handlers := handlers_of(backend, name):
+                yield backend._queue(name), handlers
 
 
 other_tasks.append(served_queues)
 
 
-def _after_commit(action: Callable[[], None]) -> None:
-    """Calls `action` when the open transactions of all databases have committed, or now if none is open."""
-    waiting = [each for each in connections.all(initialized_only=True) if each.in_atomic_block]
+def _payload_of(call: Call) -> dict[str, Any]:
+    return {name: value for name, value in vars(call).items() if value is not None}
 
-    def handle_commit() -> None:
-        waiting.pop()
-        if not waiting:
-            action()
 
-    if not waiting:
-        action()
-    for connection in waiting:
-        connection.on_commit(handle_commit)
+def _job_in_outbox(id: str) -> Any:
+    """A row in the form of an answer of `GET /v1/jobs`."""
+    for alias in connections:
+        if row := Table(alias).find(id):
+            request = json.loads(row.request)
+            return {**request, 'value': request['body'], 'state': 'queued', 'attempt': 0, 'result': None, 'code': None}
+    return None

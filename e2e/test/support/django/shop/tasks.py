@@ -2,12 +2,14 @@ import asyncio
 import json
 import os
 import threading
+import time
 
 from asgiref.sync import sync_to_async
 from django.conf import settings
 from django.db import connection
 
 import gomq
+from gomq.django.backend import job_options
 
 from .framework import signals, task
 
@@ -52,6 +54,30 @@ def return_a_set():
 @task
 def version():
     return 'old'
+
+
+@job_options(max_attempts=3, tenant='ann', retry_for=Declined)
+@task
+def decide(way):
+    job = gomq.current_job()
+    if way == 'postpone' and not job.postponements:
+        job.postpone(delay_ms=1)
+    elif way == 'raise':
+        raise KeyError(way)
+    elif way == 'fail':
+        job.fail('no stock')
+    return [job.max_attempts, job.tenant]
+
+
+@task
+def wait():
+    time.sleep(60)
+
+
+@job_options(schedule={'cron': '0 2 29 2 *'})
+@task(queue_name='retried', priority=10)
+def leap_day():
+    pass
 
 
 def not_a_task():

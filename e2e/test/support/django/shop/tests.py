@@ -9,7 +9,7 @@ import sys
 import time
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
-from unittest import TestCase
+from unittest import TestCase, mock
 
 from asgiref.sync import async_to_sync, sync_to_async
 from django.conf import settings
@@ -19,6 +19,9 @@ from django.db import transaction
 from django.test import override_settings
 
 import gomq
+from gomq._outbox import send_committed
+from gomq.django._table import Table
+from gomq.django.models import OutboxRow
 
 from . import extra, tasks, urls
 from .framework import exceptions, signals
@@ -37,7 +40,7 @@ def finished(result):
 
 
 def job_of(result):
-    return next(backend._jobs(result.id))
+    return backend._job(result.id)
 
 
 def signals_of(result):
@@ -70,7 +73,7 @@ class Running(TestCase):
             self.assertEqual(result.return_value, [2, result.id, 'RUNNING'])
             self.assertEqual((result.attempts, len(result.errors)), (2, 1))
             self.assertLess(result.started_at, result.last_attempted_at)
-            self.assertEqual(signals_of(result)[1], ['finished', 'READY', 'shop.tasks.Declined'])
+            self.assertEqual(signals_of(result), [['started', 'RUNNING']] * 2 + [['finished', SUCCESSFUL]])
 
     def test_a_task_fails_with_its_last_attempt(self):
         for task in (tasks.decline, tasks.decline_async):
@@ -79,6 +82,57 @@ class Running(TestCase):
             self.assertEqual([error.exception_class for error in result.errors], [tasks.Declined] * 2)
             self.assertRegex(result.errors[1].traceback, r'(?s)^Traceback.*in decline\n.*Declined: attempt 2\n$')
             self.assertEqual(signals_of(result)[-1], ['finished', 'FAILED', 'shop.tasks.Declined'])
+
+    def test_a_task_has_one_attempt_by_default(self):
+        result = finished(tasks.decline.using(queue_name='default').enqueue(1))
+        self.assertEqual((result.status, result.attempts), ('FAILED', 1))
+
+    def test_a_task_whose_worker_closes_has_not_failed(self):
+        result = tasks.wait.using(queue_name='closing').enqueue()
+        worker = subprocess.Popen([sys.executable, 'manage.py', 'gomq_worker', '--queues=closing', '--close-timeout=0'])
+        self.addCleanup(worker.kill)
+        while not signals_of(result):
+            time.sleep(0.05)
+        worker.terminate()
+        self.assertEqual((worker.wait(), job_of(result)['state']), (0, 'queued'))
+        self.assertEqual(signals_of(result), [['started', 'RUNNING']])
+
+    def test_options_come_from_the_decorator_from_using_and_from_the_settings(self):
+        self.assertEqual(finished(tasks.decide.enqueue('')).return_value, [3, 'ann'])
+        self.assertEqual(finished(tasks.decide.using(tenant='bob', priority=1).enqueue('')).return_value, [3, 'bob'])
+        job = job_of(tasks.version.using(queue_name='idle', tenant='bob').enqueue())
+        self.assertEqual((job['maxAttempts'], job['tenant']), (4, 'bob'))
+        self.assertEqual(*(idle.using(unique='once').enqueue().id for _ in range(2)))
+        self.assertRaisesRegex(TypeError, 'did you mean tenant', idle.using, tenat='ann')
+        self.assertRaisesRegex(TypeError, 'run_after', idle.using, deliver_at=datetime.now())
+
+    def test_the_signal_follows_the_decision_of_the_task(self):
+        self.assertEqual(
+            signals_of(finished(tasks.decide.enqueue('postpone')))[1:],
+            [['started', 'RUNNING'], ['finished', SUCCESSFUL]],
+        )
+        self.assertEqual(signals_of(finished(tasks.decide.enqueue('fail')))[1][:2], ['finished', 'FAILED'])
+
+    def test_an_exception_outside_retry_for_is_final(self):
+        self.assertEqual(
+            signals_of(finished(tasks.decide.enqueue('raise')))[1:], [['finished', 'FAILED', 'builtins.KeyError']]
+        )
+
+    def test_the_worker_stores_a_declared_schedule_in_the_queue_of_its_task(self):
+        for name in ('default', 'retried'):
+            finished(tasks.echo.using(queue_name=name).enqueue())
+        self.assertEqual(list(tasks.client.queue('default').schedules()), [])
+        self.assertEqual(
+            [each.name for each in tasks.client.queue('retried').schedules()], ['declared:shop.tasks.leap_day']
+        )
+
+    def test_a_periodic_task_is_like_any_other(self):
+        idle.using(tenant='clock').schedule('soon', {'every_ms': 1000, 'max_runs': 1}, 7, a=2)
+        while not (jobs := list(tasks.client.queue('idle').jobs(tenant='clock'))):
+            time.sleep(0.05)
+        result = idle.get_result(jobs[0].id)
+        self.assertEqual((result.args, result.kwargs), ([7], {'a': 2}))
+        self.assertEqual(job_of(result)['priority'], job_of(idle.enqueue())['priority'])
 
     def test_a_task_whose_result_is_not_json_is_successful_and_its_reader_gets_the_error(self):
         result = finished(tasks.return_a_set.enqueue())
@@ -135,9 +189,12 @@ class Results(TestCase):
             self.assertIsNone(finished(result).finished_at.tzinfo)
 
     def test_priorities_keep_their_order(self):
-        priorities = [-100, -50, -49, -10, -9, -2, -1, 0, 1, 2, 4, 5, 9, 10, 49, 50, 100]
-        levels = [job_of(idle.using(priority=each).enqueue())['priority'] for each in priorities]
-        self.assertEqual(levels, [0, 0, 1, 1, 2, 2, 3, 4, 5, 6, 6, 7, 7, 8, 8, 9, 9])
+        def levels_of(*priorities):
+            return [job_of(idle.using(priority=each).enqueue())['priority'] for each in priorities]
+
+        self.assertEqual(levels_of(-100, -11, -10, -1, 0, 1, 2, 5, 10, 20, 40, 50), [0, 0, 1, 1, *range(2, 10)])
+        with with_backend(OPTIONS={'urls': settings.GOMQ_URL, 'priorities': [91, 0, 90]}):
+            self.assertEqual(levels_of(-1, 0, 90, 91), [0, 0, 1, 2])
 
     def test_a_cancelled_task_has_failed(self):
         result = idle.enqueue()
@@ -159,8 +216,7 @@ print(tasks.default_task_backend.get_result('{idle.enqueue(7).id}').args)"""
 
     def test_no_other_id_gives_a_result(self):
         foreign = tasks.client.queue('foreign').add({}, kind='shop.tasks.echo')
-        # The id of a job can be guessed.
-        for id in ('0' * 32, '', '123', 'a b/#', 'x' * 5000, foreign.id, job_of(idle.enqueue())['id']):
+        for id in ('0' * 24, '', '123', 'a b/#', 'x' * 5000, foreign.id):
             with self.subTest(id[:40]):
                 self.assertRaises(exceptions.TaskResultDoesNotExist, backend.get_result, id)
 
@@ -175,7 +231,7 @@ class Transactions(TestCase):
         self.enqueued.append(task_result)
 
     def assert_not_stored(self, result):
-        self.assertRaises(exceptions.TaskResultDoesNotExist, result.refresh)
+        self.assertIsNone(job_of(result))
         self.assertIsNone(result.enqueued_at)
         self.assertEqual(self.enqueued, [])
 
@@ -195,6 +251,36 @@ class Transactions(TestCase):
                 result = idle.enqueue()
                 raise KeyError
             self.assert_not_stored(result)
+            self.assertRaises(exceptions.TaskResultDoesNotExist, result.refresh)
+
+    def test_a_result_is_ready_while_its_row_waits_for_a_worker(self):
+        with transaction.atomic():
+            result = tasks.echo.enqueue(7)
+            self.assertEqual(tasks.echo.get_result(result.id).args, [7])
+            # As if the process had died before its callbacks.
+            transaction.get_connection().run_on_commit.clear()
+        self.assertEqual(finished(result).return_value, [[7], {}])
+
+    def test_a_row_that_is_sent_twice_makes_one_job(self):
+        with transaction.atomic():
+            result = idle.using(tenant='twice').enqueue()
+            row = OutboxRow.objects.get(id=result.id)
+        row.save()
+        send_committed(Table('default'), backend._queue('idle'), [row.id])
+        self.assertFalse(OutboxRow.objects.filter(id=row.id).exists())
+        self.assertEqual([job.id for job in tasks.client.queue('idle').jobs(tenant='twice')], [row.id])
+
+    def test_a_refused_row_is_set_aside_and_logged(self):
+        with self.assertLogs('gomq', 'ERROR') as logs, transaction.atomic():
+            result = idle.using(tenant='a/b').enqueue()
+        self.assertIn(result.id, logs.output[0])
+        self.assertGreater(OutboxRow.objects.get(id=result.id).due_at, time.time() + 30)
+
+    def test_without_the_table_the_commit_still_adds_the_job(self):
+        with mock.patch.object(Table, 'exists', return_value=False), self.assertLogs('gomq'), transaction.atomic():
+            result, job = idle.enqueue(), tasks.own_task.enqueue()
+            self.assert_not_stored(result)
+        self.assertEqual((job_of(result)['state'], job.status().state), ('queued', 'queued'))
 
     def test_the_last_commit_stores_one_job(self):
         with transaction.atomic('other'):
@@ -217,6 +303,13 @@ class Transactions(TestCase):
 
 
 class Captures(TestCase):
+    def test_a_queue_task_does_not_wait_for_the_transaction_of_a_test_case(self):
+        block = transaction.atomic()
+        block._from_testcase = True
+        with gomq.testing.capture() as captured, block, transaction.atomic():
+            tasks.own_task.enqueue()
+            self.assertEqual(len(captured.jobs), 1)
+
     def test_plain_and_async_tasks_see_the_transaction_of_their_test(self):
         def ask(job):
             return tasks.query('select txid_current()')
@@ -242,6 +335,8 @@ class Mistakes(TestCase):
         self.assertEqual(checks.run_checks(), [])
         for changes, id, text in [
             ({'QUEUES': [], 'OPTIONS': {}}, 'gomq.E001', 'has no queues'),
+            ({'OPTIONS': {'task_options': {'a.b': {'tenat': 'x'}}}}, 'gomq.E002', 'did you mean tenant'),
+            ({'OPTIONS': {'priorities': range(11)}}, 'gomq.E002', '10 levels'),
             ({'OPTIONS': {'url': 'x'}}, 'gomq.E002', "'url'"),
             ({'OPTIONS': {'queue_settings': {'mails': {}}}}, 'gomq.E002', 'not in QUEUES'),
             ({'OPTIONS': {'queue_settings': {'idle': {'max_attempt': 1}}}}, 'gomq.E002', 'did you mean max_attempts'),
@@ -251,12 +346,17 @@ class Mistakes(TestCase):
                 self.assertEqual(error.id, id)
                 self.assertIn(text, error.msg)
 
+    def test_the_migration_fits_the_model(self):
+        call_command('makemigrations', 'gomq', '--check', '--dry-run', verbosity=0)
+
     def test_no_task_is_enqueued_where_no_worker_looks(self):
         with with_backend(QUEUES=['default']):
             self.assertRaisesRegex(exceptions.TaskException, "'idle' is not valid", idle.enqueue)
 
     def test_the_command_refuses_wrong_arguments(self):
-        with self.assertRaisesRegex(CommandError, "'mails' has no task; .* default, idle, own, plain, retried"):
+        with self.assertRaisesRegex(
+            CommandError, "'mails' has no task; .* closing, default, idle, own, plain, retried"
+        ):
             call_command('gomq_worker', '--queues=mails')
         with self.assertRaisesRegex(CommandError, 'argument --around'):
             call_command('gomq_worker', '--around=shop.extra:missing')

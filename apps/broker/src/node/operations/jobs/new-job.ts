@@ -67,7 +67,7 @@ export function checkJob(
   broker: Broker,
   messageBytesMax: number,
   group: string,
-  fields: CheckedInputOf<'addJob'> & { readonly id?: string | undefined },
+  fields: CheckedInputOf<'addJob'>,
   { requester, traced }: Caller,
 ): CheckedJob {
   const topic = topicFor(group, fields.topic, fields)

@@ -44,3 +44,20 @@ test('jobs share a batch up to its size, and a larger job has its own', async ()
   await send('POST', '/v1/jobs/add-all', { queue: 'q', jobs })
   expect(add.mock.calls.map(([batch]) => recordCountOf(batch))).toEqual([3, 1, 2, 2])
 })
+
+test('a job has the id of its request, and a repeated request adds nothing', async () => {
+  const { send, read } = await scene()
+  const id = '0123456789abcdef01234567'
+  expect(await send('POST', '/v1/jobs', { queue: 'q', id, body: 1 })).toEqual({ id, isDuplicate: false })
+  expect(await send('POST', '/v1/jobs', { queue: 'q', id, body: 2 })).toEqual({ id, isDuplicate: true })
+  expect(await read(`/v1/jobs?id=${id}`)).toMatchObject({ value: 1 })
+  expect(await read('/v1/jobs/counts?queue=q')).toMatchObject({ queued: 1 })
+})
+
+test('a repeated request with an id adds its children only once', async () => {
+  const { send, read } = await scene()
+  const job = { queue: 'q', id: '0123456789abcdef01234567', body: 1, children: [{ queue: 'q', body: 2 }] }
+  for (const isDuplicate of [false, true])
+    expect(await send('POST', '/v1/jobs', job)).toEqual({ id: job.id, isDuplicate })
+  expect(await read('/v1/jobs/counts?queue=q')).toMatchObject({ queued: 1, blocked: 1 })
+})

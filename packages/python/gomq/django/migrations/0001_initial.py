@@ -1,0 +1,22 @@
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    initial = True
+
+    operations = (
+        migrations.CreateModel(
+            name='OutboxRow',
+            fields=[
+                ('id', models.CharField(max_length=24, primary_key=True, serialize=False)),
+                ('queue', models.CharField(max_length=255)),
+                ('request', models.TextField()),
+                ('due_at', models.FloatField()),
+                ('refusal', models.TextField(blank=True)),
+            ],
+            options={
+                'db_table': 'gomq_outbox',
+                'indexes': [models.Index(fields=['queue', 'due_at'], name='gomq_outbox_due')],
+            },
+        ),
+    )
