@@ -1,9 +1,12 @@
 """The schedules that tasks declare, through deployments. The rounds of the workers are run by hand."""
 
 import os
+import threading
+import time
 import unittest
 import uuid
 from types import SimpleNamespace
+from unittest import mock
 
 from offline import client
 
@@ -77,3 +80,13 @@ class DeploymentTest(unittest.TestCase):
             worker.run_round()
             times.add(self.queue.get_schedule('declared:sync').next_run_at)
         self.assertEqual(len(times), 1)
+
+    @mock.patch.multiple('gomq._declared_schedules', _ROUND_SECONDS=0.02, _CHECK_SECONDS=0.01)
+    def test_a_worker_runs_its_rounds_by_itself(self):
+        self.start(report=TWO)
+        closing, deadline = threading.Event(), time.monotonic() + 30
+        self.addCleanup(closing.set)
+        DeclaredSchedules(self.queue._transport, self.queue.name, {}, {}).start(closing.is_set)
+        while self.stored() and time.monotonic() < deadline:
+            time.sleep(0.02)
+        self.assertEqual(self.stored(), {})
