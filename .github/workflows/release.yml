@@ -1,5 +1,5 @@
-# Publishes what has a new version: the packages, their git tags, the container image and the Helm chart. A second run
-# continues where the first one stopped. See docs/internals/releasing.md.
+# Publishes what has a new version: the packages, their git tags, the container image and the Helm chart. It also
+# builds the wheels. A second run continues where the first one stopped. See docs/internals/releasing.md.
 name: release
 on: workflow_dispatch
 concurrency: release
@@ -47,6 +47,25 @@ jobs:
           done
       - run: npm run build
       - run: npm run release
+
+  wheels:
+    needs: test
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version-file: .node-version
+          package-manager-cache: false
+      - run: npm run build
+      - run: node tools/wheels.mjs wheels
+      - uses: actions/upload-artifact@v7
+        with:
+          name: wheels
+          path: wheels
 
   tags:
     needs: packages

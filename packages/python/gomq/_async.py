@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 def connect_async(
-    urls: str | Iterable[str] = 'http://127.0.0.1:8000',
+    urls: str | Iterable[str] | None = None,
     *,
     token: str | None = None,
     user: str | None = None,

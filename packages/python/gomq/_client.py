@@ -13,14 +13,14 @@ from ._options import (
     fields_of,
 )
 from ._task import Queue
-from ._transport import Transport
+from ._transport import Transport, addresses_of
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 
 def connect(
-    urls: str | Iterable[str] = 'http://127.0.0.1:8000',
+    urls: str | Iterable[str] | None = None,
     *,
     token: str | None = None,
     user: str | None = None,
@@ -32,24 +32,24 @@ def connect(
     """Returns a client. It sends nothing until you use it, so you can create it when your module is imported.
 
     Args:
-        urls: The HTTP addresses of some brokers of one cluster, as a list or separated by commas.
+        urls: The HTTP addresses of some brokers of one cluster, as a list or separated by commas. By default each
+            request goes to those in GOMQ_URL, or else to http://127.0.0.1:8000.
         token: Logs in with a token, in place of `user` and `password`.
         ca_file: For https: the certificates to trust, in place of the system's.
         ssl_context: For https, in place of `ca_file`. It can have a client certificate.
         timeout: Seconds after which a producer's call raises UnavailableError. Workers never give up.
     """
-    addresses = [url.strip() for url in (urls.split(',') if isinstance(urls, str) else urls) if url.strip()]
-    if not addresses:
-        raise ValueError('urls is empty; give the HTTP address of a broker, such as http://127.0.0.1:8000')
+    given = urls if urls is None else tuple(urls.split(',') if isinstance(urls, str) else urls)
+    addresses = addresses_of(given)
     if (user is None) != (password is None) or (token and user):
         raise ValueError('give either token, or both user and password')
     if ca_file and ssl_context:
         raise ValueError('give either ca_file or ssl_context')
     context = ssl.create_default_context(cafile=ca_file) if ca_file else ssl_context
-    if context and not all(url.lower().startswith('https://') for url in addresses):
+    if context and not all(address.scheme == 'https' for address in addresses):
         raise ValueError('with ca_file or ssl_context, each address must begin with https://')
     basic = user and 'Basic ' + base64.b64encode(f'{user}:{password}'.encode()).decode()
-    return Client(Transport(addresses, f'Bearer {token.strip()}' if token else basic, context), timeout)
+    return Client(Transport(given, f'Bearer {token.strip()}' if token else basic, context), timeout)
 
 
 class Client:

@@ -1,4 +1,4 @@
-"""The command line: `python -m gomq work shop.tasks`."""
+"""The command line: `python -m gomq work shop.tasks`, and `python -m gomq broker`."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ import sys
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any
 
+from ._broker import run_broker
 from ._errors import GomqError
 from ._program import check_setup
 from ._task import queues_with_tasks
@@ -29,7 +30,15 @@ class UsageError(Exception):
 def main() -> None:
     """Exits with 2 after a mistake in the arguments, and with 1 if the worker fails."""
     parser = argparse.ArgumentParser(prog='python -m gomq')
-    command = parser.add_subparsers(required=True, metavar='command').add_parser(
+    commands = parser.add_subparsers(required=True, metavar='command')
+    commands.add_parser('broker', help='run a broker')
+    if sys.argv[1:2] == ['broker']:
+        # The broker reads its own arguments, also --help.
+        try:
+            run_broker(sys.argv[2:])
+        except GomqError as error:
+            sys.exit(f'{parser.prog} broker: {error}')
+    command = commands.add_parser(
         'work',
         help='run tasks',
         description='Runs the tasks of some modules, until SIGTERM or Ctrl-C.',

@@ -29,6 +29,7 @@ log = logging.getLogger('gomq')
 # Time for a broker to answer. After it, the request goes to the next address.
 PATIENCE_SECONDS = 5.0
 
+_DEFAULT_URL = 'http://127.0.0.1:8000'
 _PAUSE_SECONDS = 0.2
 _IDLE_CONNECTIONS_MAX = 16
 
@@ -82,8 +83,8 @@ class Line:
 class Transport:
     """Sends a request until a broker accepts or refuses it. It may be shared by threads, and used after a fork."""
 
-    def __init__(self, urls: Sequence[str], login: str | None, context: ssl.SSLContext | None) -> None:
-        self.addresses = [_address_of(url) for url in urls]
+    def __init__(self, urls: Sequence[str] | None, login: str | None, context: ssl.SSLContext | None) -> None:
+        self._urls = None if urls is None else tuple(urls)
         self._headers = {'Authorization': login} if login else {}
         self._context = context
         self._stand_in: StandIn | None = None
@@ -91,8 +92,13 @@ class Transport:
         self.dispatchers: dict[int, Any] = {}
         self._current = 0
         self.is_failing = False
-        self._idle: dict[tuple[int, int], list[http.client.HTTPConnection]] = {}
+        self._idle: dict[tuple[int, SplitResult], list[http.client.HTTPConnection]] = {}
         weakref.finalize(self, _close_all, self._idle)
+
+    @property
+    def addresses(self) -> Sequence[SplitResult]:
+        """A client of a module exists before a test's fixture sets GOMQ_URL, so that is read each time."""
+        return addresses_of(self._urls)
 
     def close(self) -> None:
         """Closes the idle connections."""
@@ -141,19 +147,20 @@ class Transport:
             path += '?' + urlencode({name: value for name, value in content.items() if value is not None}, doseq=True)
         line = line or Line()
         while True:
-            index = self._current
+            index, addresses = self._current, self.addresses
+            address = addresses[index % len(addresses)]
             seconds = min(patience, max(deadline - time.monotonic(), 0) + 1)
             try:
-                status, text = self._exchange(index, method, path, body, headers, seconds, line)
-                answer = _answer_in(status, text, self.addresses[index])
+                status, text = self._exchange(address, method, path, body, headers, seconds, line)
+                answer = _answer_in(status, text, address)
             except ssl.SSLCertVerificationError as error:
                 advice = _STRICT_ADVICE if error.verify_code in _STRICT_CODES else _TRUST_ADVICE
-                raise GomqError(f'{self.addresses[index].netloc}: {error}; {advice}', 'AUTH_FAILED') from error
+                raise GomqError(f'{address.netloc}: {error}; {advice}', 'AUTH_FAILED') from error
             except (OSError, http.client.HTTPException) as error:
                 if not line.is_cut:
-                    self._handle_failure(index, error)
+                    self._handle_failure(index, address, error)
                 if gives_up() or time.monotonic() >= deadline:
-                    message = f'no broker answers; {self.addresses[index].netloc}: {error}'
+                    message = f'no broker answers; {address.netloc}: {error}'
                     raise UnavailableError(message, 'UNAVAILABLE') from error
             except GomqError as error:
                 if not may_pass(error) or gives_up() or time.monotonic() >= deadline:
@@ -161,21 +168,21 @@ class Transport:
             else:
                 if self.is_failing:
                     self.is_failing = False
-                    log.info('%s answers', self.addresses[index].netloc)
+                    log.info('%s answers', address.netloc)
                 return answer
             time.sleep(_PAUSE_SECONDS)
 
-    def _handle_failure(self, index: int, error: Exception) -> None:
+    def _handle_failure(self, index: int, address: SplitResult, error: Exception) -> None:
         if not self.is_failing:
-            log.warning('%s: %s; trying again', self.addresses[index].netloc, error)
+            log.warning('%s: %s; trying again', address.netloc, error)
         self.is_failing = True
         # Another thread may have moved on already.
         if self._current == index:
-            self._current = (index + 1) % len(self.addresses)
+            self._current = index + 1
 
     def _exchange(
         self,
-        index: int,
+        address: SplitResult,
         method: str,
         path: str,
         body: bytes | None,
@@ -183,8 +190,7 @@ class Transport:
         seconds: float,
         line: Line,
     ) -> tuple[int, bytes]:
-        address = self.addresses[index]
-        idle = self._idle.setdefault((os.getpid(), index), [])
+        idle = self._idle.setdefault((os.getpid(), address), [])
         connection = _open_one_of(idle) or self._connect(address, min(seconds, PATIENCE_SECONDS))
         try:
             connection.sock.settimeout(seconds)
@@ -224,12 +230,29 @@ def is_busy(error: GomqError) -> bool:
     return error.subcode == 'BUSY'
 
 
+def addresses_of(urls: tuple[str, ...] | None) -> Sequence[SplitResult]:
+    """Without `urls`, those of the environment. Raises ValueError."""
+    if urls is not None:
+        return _addresses_in(urls)
+    try:
+        return _addresses_in(tuple((os.environ.get('GOMQ_URL') or _DEFAULT_URL).split(',')))
+    except ValueError as error:
+        raise ValueError(f'GOMQ_URL: {error}') from None
+
+
+@functools.lru_cache(maxsize=100)
+def _addresses_in(urls: tuple[str, ...]) -> Sequence[SplitResult]:
+    if not (addresses := tuple(_address_of(url.strip()) for url in urls if url.strip())):
+        raise ValueError(f'urls is empty; give the HTTP address of a broker, such as {_DEFAULT_URL}')
+    return addresses
+
+
 def _address_of(url: str) -> SplitResult:
     address = urlsplit(url if '//' in url else f'http://{url}')
     if '@' in address.netloc:
         raise ValueError('an address has a user name; give connect user and password, or token')
     if address.scheme not in ('http', 'https') or not address.hostname or address.port == 0:
-        raise ValueError(f"{url!r} is not a broker's HTTP address, such as http://127.0.0.1:8000")
+        raise ValueError(f"{url!r} is not a broker's HTTP address, such as {_DEFAULT_URL}")
     return address
 
 
@@ -262,6 +285,8 @@ def _answer_in(status: int, text: bytes, address: SplitResult) -> Any:
     else:
         code, subcode = 'MESSAGE_TOO_LARGE' if status == 413 else 'PROTOCOL_ERROR', None
         detail = f'{address.netloc} answers with status {status}, and not as a broker does: {text[:100]!r}'
+        if address.port == 8000:
+            detail += '; runserver and uvicorn use port 8000 too, so start the broker with --http, and set GOMQ_URL'
     is_proxy_busy = status == 429 and code == 'PROTOCOL_ERROR'
     is_disk_full = code == 'DISK_FULL' or subcode == 'RESULT_WAITS'
     if status == 408 or is_proxy_busy or code == 'OUTCOME_UNKNOWN' or (status >= 500 and not is_disk_full):
@@ -273,7 +298,7 @@ def _answer_in(status: int, text: bytes, address: SplitResult) -> Any:
     raise refusal(with_python_names(detail) if code == 'INVALID_ARGUMENT' else detail, code, subcode)
 
 
-def _close_all(idle: dict[tuple[int, int], list[http.client.HTTPConnection]]) -> None:
+def _close_all(idle: dict[tuple[int, SplitResult], list[http.client.HTTPConnection]]) -> None:
     for connections in list(idle.values()):
         with contextlib.suppress(IndexError):
             while True:

@@ -29,6 +29,7 @@ export type ProgramName =
   | 'python-otel'
   | 'fastapi'
   | 'pip'
+  | 'pytest'
   | 'ruff'
   | 'mypy'
   | 'paho'
@@ -83,6 +84,12 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
     environment: 'python-oldest',
   },
   pip: { files: ['python3'], imports: 'pip', debian: 'python3-pip', conda: 'pip', tier: 'nightly' },
+  pytest: {
+    files: ['python3.14'],
+    imports: 'pytest, sentry_sdk',
+    conda: 'python=3.14 pytest sentry-sdk',
+    environment: 'pytest',
+  },
   ruff: { conda: 'ruff=0.16' },
   mypy: { conda: 'mypy=1.20' },
   paho: { files: ['python3'], imports: 'paho.mqtt.client', debian: 'python3-paho-mqtt' },
