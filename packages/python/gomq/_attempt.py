@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import marshal
 import math
 import threading
@@ -182,9 +183,12 @@ class Attempt:
         if time.monotonic() >= self._limit_at:
             self._limit_at = math.inf
             reason = f'the handler did not end within {self._limit_ms} ms'
+            failure = {'outcome': 'retry', 'reason': reason, 'code': 'TIMEOUT'}
             if not self.is_decided:
-                log.error('job %s has failed: %s', self.id, reason)
-            self.stop(reason, {'outcome': 'retry', 'reason': reason, 'code': 'TIMEOUT'})
+                level = logging.ERROR if self._uses_last_attempt(failure) else logging.WARNING
+                owner = f'{kind} in {self.queue}' if (kind := self._item.get('kind')) else self.queue
+                log.log(level, 'job %s of %s has failed: %s', self.id, owner, reason)
+            self.stop(reason, failure)
 
     def handle_refusal(self, code: str, detail: str) -> None:
         """Called when the broker has refused the receipt. A cancelled job keeps its lease until it is settled."""

@@ -8,6 +8,7 @@ import contextvars
 import ctypes
 import decimal
 import itertools
+import logging
 import marshal
 import os
 import pickle
@@ -49,6 +50,7 @@ from ._options import running_job
 from ._outcomes import RETURNED, Outcome
 from ._program import Program, is_async
 from ._results import NoResult, encoded_result
+from ._setup import Setup
 from ._stop import listen_for_stops
 from ._transport import log
 
@@ -95,14 +97,16 @@ def serve(
         if os.getppid() != parent_pid:
             return
     loading.set()
-    if setup is not None:
-        setup()
+    loop = new_loop(concurrency)
+    entered = Setup(loop)
+    entered.begin(setup)
     code = pickle.loads(pickled)
     loading.clear()
     # A library may have set its own handlers meanwhile.
     _note_signals()
     listen_for_stops()
-    _Child(pipe, code, concurrency).run()
+    _Child(pipe, code, concurrency, loop, entered).run()
+    entered.end_plain()
 
 
 def _note_signals() -> None:
@@ -118,7 +122,9 @@ def _restore_signals() -> None:
 
 
 class _Child:
-    def __init__(self, pipe: Connection, code: Code, concurrency: int) -> None:
+    def __init__(
+        self, pipe: Connection, code: Code, concurrency: int, loop: asyncio.AbstractEventLoop, setup: Setup
+    ) -> None:
         self._pid = os.getpid()
         self._concurrency = concurrency
         self._pipe = pipe
@@ -132,18 +138,18 @@ class _Child:
         self._for_threads: queue.SimpleQueue[tuple[Program, Job] | None] = queue.SimpleQueue()
         self._tasks: dict[str, tuple[asyncio.Task[None], SideWork]] = {}
         self._functions: dict[str, _FunctionRun] = {}
-        self._loop = new_loop(concurrency)
+        self._loop, self._setup = loop, setup
         self._is_ending = False
         self._are_async = [is_async(each) for _, program in code.programs for each in program.handlers.values()]
 
     def run(self) -> None:
         """A single job at a time runs in the main thread, which some libraries need."""
-        loops: list[Callable[[], None]] = [self._run_tasks] if any(self._are_async) else []
+        loops: list[Callable[[], None]] = [self._run_tasks] if any(self._are_async) or self._setup.needs_loop else []
         if not all(self._are_async):
             loops = [self._run_functions] * self._concurrency + loops
         for loop in [self._read, *loops[1:]]:
             threading.Thread(target=_run_or_crash, args=[loop], daemon=True).start()
-        self._send(Ready())
+        self._send(Ready(has_teardown=self._setup.is_open))
         _run_or_crash(loops[0])
 
     def tell(self, receipt: str, report: Report) -> None:
@@ -167,6 +173,7 @@ class _Child:
         except (EOFError, OSError):
             # The parent is gone, so other workers will get these jobs.
             os._exit(1)
+        self._setup.end_async()
         self._is_ending = True
         self._for_threads.put(None)
         self._loop.call_soon_threadsafe(self._loop.stop)
@@ -357,10 +364,19 @@ class _Watch:
 
 
 def _log_failure(job: BaseJob[Any], error: BaseException) -> None:
-    if not (job.stop.is_requested and isinstance(error, JobStopped | asyncio.CancelledError)):
-        log.error(
-            'the handler of job %s of %s has failed in attempt %d', job.id, job.queue, job.attempt, exc_info=error
-        )
+    """Tools such as Sentry report each ERROR, so only the job's last attempt is one."""
+    if job.stop.is_requested and isinstance(error, JobStopped | asyncio.CancelledError):
+        return
+    outcome = job._failure_of(error)
+    is_last = job.attempt >= job.max_attempts and (job.max_attempts == 1 or not outcome.get('lacksRoom'))
+    is_dead = is_last or outcome['outcome'] == 'dead' or job._steps.would_raise_again(error)
+    log.log(
+        logging.ERROR if is_dead else logging.WARNING,
+        'job %s of %s has failed in attempt %d of %d, after %.3f s',
+        *(job.id, f'{job.kind} in {job.queue}' if job.kind else job.queue),
+        *(job.attempt, job.max_attempts, job._handler_seconds),
+        exc_info=error,
+    )
 
 
 def _run_or_crash(loop: Callable[[], None]) -> None:

@@ -10,12 +10,12 @@ import math
 import pkgutil
 import re
 import sys
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ._broker import run_broker
 from ._errors import GomqError
-from ._program import check_setup
+from ._program import InOrder, check_setup
 from ._task import queues_with_tasks
 from ._work import work
 
@@ -58,7 +58,8 @@ def main() -> None:
         command.error(str(error))
     try:
         check_setup(options.get('setup'))
-        options['setup'] = functools.partial(_prepare_child, options.get('setup'), modules, level)
+        # A module may have no task of its own, and still configure logging or Sentry.
+        options['setup'] = InOrder(options.get('setup'), functools.partial(_load, modules, level))
         work(*queues, **options)
     except (GomqError, TypeError) as error:
         sys.exit(f'{command.prog}: {error}')
@@ -73,7 +74,8 @@ def add_work_options(command: argparse.ArgumentParser) -> None:
     add('--timeout', type=_time_limit, metavar='SECONDS', help='the time limit of jobs that have none')
     add('--max-jobs', type=_count, metavar='N', help='replace a process after so many jobs')
     add('--close-timeout', type=_seconds, metavar='SECONDS', help='time for jobs after a signal, or inf (default: 20)')
-    add('--setup', metavar='MODULE:NAME', help='a function that runs once in each process')
+    add('--health-file', metavar='PATH', help='a file to touch each second, for probes')
+    add('--setup', metavar='MODULE:NAME', help='a function or a context manager for each process')
     add('--around', metavar='MODULE:NAME', help='a function of the job that returns a context manager')
     add('--on-dead', metavar='MODULE:NAME', help='a function of a dead job and its error')
 
@@ -143,10 +145,3 @@ def _find_hook(option: str, name: str) -> object:
     except (ValueError, ImportError, AttributeError) as error:
         advice = 'name a function as in shop.hooks:each_job'
         raise UsageError(f'argument --{option.replace("_", "-")}: {error}; {advice}') from None
-
-
-def _prepare_child(setup: Callable[[], object] | None, modules: Sequence[str], level: str) -> None:
-    """A module may have no task of its own, and still configure logging or Sentry."""
-    if setup is not None:
-        setup()
-    _load(modules, level)

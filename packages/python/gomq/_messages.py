@@ -100,8 +100,11 @@ Request = Flush | SaveCheckpoint | Suspend | ReadChildren | ResumeSteps | BeginS
 # From the child
 
 
+@dataclass
 class Ready:
-    """The child has loaded the handlers."""
+    """The child has loaded the handlers. `has_teardown`: its `setup` is a context manager."""
+
+    has_teardown: bool
 
 
 @dataclass

@@ -43,6 +43,7 @@ class Process:
         stuck: The receipts of the attempts that were found overdue.
         job_count: How many jobs it was given.
         is_ready: Whether it has loaded the handlers.
+        has_teardown: Whether it needs time to end its `setup`.
         was_killed: Whether the worker has ended it.
     """
 
@@ -57,7 +58,7 @@ class Process:
         self.job_count = 0
         self.stuck: set[str] = set()
         self._pinged_at = math.inf
-        self.is_ready = False
+        self.is_ready = self.has_teardown = False
         self.was_killed = False
         self._has_hung_up = False
         self._on_free = on_free
@@ -163,8 +164,8 @@ class Process:
 
     def _handle(self, message: ToParent) -> None:
         match message:
-            case Ready():
-                self.is_ready = True
+            case Ready(has_teardown):
+                self.is_ready, self.has_teardown = True, has_teardown
                 self._on_free()
             case Tell(receipt, report):
                 if (attempt := self.attempts.get(receipt)) is not None:

@@ -6,7 +6,7 @@ import contextlib
 import inspect
 import pickle
 import threading
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ._arguments import restore_value
@@ -96,9 +96,19 @@ class Program:
         return handler(job)
 
 
+class InOrder:
+    """A `setup` of several parts. A child enters a context manager among them before it runs the next part."""
+
+    def __init__(self, *parts: Callable[[], object] | None) -> None:
+        self.parts = [part for part in parts if part is not None]
+
+    def __call__(self) -> Iterator[object]:
+        return (part() for part in self.parts)
+
+
 def check_setup(setup: object) -> None:
     if setup is not None and (not callable(setup) or is_generator(setup) or is_async(setup)):
-        raise TypeError(f'setup is {setup!r}; give a plain function, and do not call it')
+        raise TypeError(f'setup is {setup!r}; give a plain function or one with @contextmanager, and do not call it')
 
 
 def is_async(function: object) -> bool:

@@ -129,6 +129,10 @@ class Steps:
         if (step := self._enclosing()) is not None:
             step.has_decided = True
 
+    def would_raise_again(self, error: BaseException) -> bool:
+        """Whether the handler's error is a stored one, which makes the job dead."""
+        return self._errors.stored_in(error) is not None
+
     async def end(self, error: BaseException | None) -> bool:
         """Called when the handler has ended, inside `around`. Returns whether its error is no failure."""
         self._has_failed = error is not None

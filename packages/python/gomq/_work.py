@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import difflib
+import os
 import threading
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any, Protocol, TypedDict, cast
@@ -28,13 +29,15 @@ class WorkOptions(TypedDict, total=False):
         close_timeout: Seconds that running jobs get after the signal; 20 by default. A job is handed over to another
             worker at its next checkpoint, or else after this time. None waits until they have finished.
         until: Closes the worker as a signal does, for a worker outside the main thread.
-        setup: Runs once in each child, before it imports the handlers' modules and before it takes a job.
+        setup: Runs once in each child, before it imports the handlers' modules and before it takes a job. If it
+            returns a context manager, plain or async, the child runs inside that.
         around: Is called with each job, and returns a context manager in which the handler runs. For an async
             handler, that may be an async one.
         on_dead: Is called in a child with each job that dies in these queues, and a JobDeadError. One of the
             workers that have it gets the call, at least once.
         timeout: The time limit in seconds for jobs that have no `attempt_timeout_ms`.
         max_jobs: A child is replaced when it has run so many jobs.
+        health_file: Is touched each second while the worker has a child that has loaded the handlers.
     """
 
     processes: int
@@ -46,6 +49,7 @@ class WorkOptions(TypedDict, total=False):
     on_dead: OnDead | None
     timeout: float | None
     max_jobs: int | None
+    health_file: str | os.PathLike[str] | None
 
 
 class Servable(Protocol):
@@ -94,6 +98,7 @@ def work(*queues: Servable | tuple[Servable, Handlers], **options: Unpack[WorkOp
         concurrency=options.get('concurrency', 1),
         timeout=options.get('timeout'),
         max_jobs=options.get('max_jobs'),
+        health_file=options.get('health_file'),
     )
     with sweeping([cast(Producer, each[0] if isinstance(each, tuple) else each) for each in queues]):
         worker.run(options.get('close_timeout', 20), options.get('until'))

@@ -18,6 +18,7 @@ from ._attempt import Attempt
 from ._child import Code, loading
 from ._errors import GomqError, UnavailableError
 from ._handle import deadline_in
+from ._health import HealthFile
 from ._leases import SETTLERS, Leases
 from ._outcomes import HANDED_OVER, Outcome
 from ._pace import Pace
@@ -56,6 +57,7 @@ class Worker:
         concurrency: int,
         timeout: float | None,
         max_jobs: int | None,
+        health_file: str | os.PathLike[str] | None,
     ) -> None:
         counts = {'processes': processes, 'concurrency': concurrency, 'max_jobs': 1 if max_jobs is None else max_jobs}
         for option, count in counts.items():
@@ -76,6 +78,7 @@ class Worker:
         }
         self._pace = Pace(processes * concurrency)
         self._suspects = Suspects()
+        self._health = HealthFile(health_file)
         # Guards the children and the suspects, and is notified when there may be room for a job.
         self._changed = threading.Condition()
         self._children: list[Process] = []
@@ -114,13 +117,15 @@ class Worker:
                 self._close(takers, deadline_in(close_timeout))
             finally:
                 self._close_requests += 1
+                self._health.remove()
                 self._notify()
                 for leases in self._leases.values():
                     leases.close()
                 for child in self._children:
                     child.send(None)
                 for child in self._children:
-                    child.close(_EXIT_SECONDS if child.is_ready else 0)
+                    seconds = _RETIRE_SECONDS if child.has_teardown and not child.load else _EXIT_SECONDS
+                    child.close(seconds if child.is_ready else 0)
                 for thread in self._retiring:
                     thread.join()
         if self._error is not None:
@@ -232,7 +237,9 @@ class Worker:
 
     def _check(self) -> None:
         for child in list(self._children):
-            self._has_loaded = self._has_loaded or child.is_ready
+            if child.is_ready:
+                self._has_loaded = True
+                self._health.touch()
             for attempt in list(child.attempts.values()):
                 attempt.check_time_limit()
             self._check_stuck(child)

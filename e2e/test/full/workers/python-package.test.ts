@@ -288,7 +288,9 @@ if __name__ == '__main__': queue.work(run, timeout=2, concurrency=2)`)
   const jobs = await queue.addAll([{ value: 'leaves' }, { value: 'kills' }])
   for (const job of jobs) {
     await expect(job.result()).rejects.toThrow('within 2000 ms')
-    await expect.poll(() => worker.stderr).toContain(`job ${job.id} has failed: the handler did not end`)
+    await expect
+      .poll(() => worker.stderr)
+      .toContain(`job ${job.id} of ${queue.name} has failed: the handler did not end`)
   }
   expect(worker.stdout.match(/\d+/g)!.map(Number).map(isRunning)).toEqual([false, false])
   expect(worker.stderr).not.toContain('killed')

@@ -75,9 +75,8 @@ def _all_queues() -> Iterator[tuple[Queue, Any]]:
     yield from declared_handlers()
 
 
-def _prepare_child(modules: list[str], setup: str | None) -> None:
+def _prepare_child(modules: list[str], setup: str | None) -> object:
     """`setup` comes by its name, because its module may import models."""
     django.setup()
     import_project(modules)
-    if setup is not None:
-        pkgutil.resolve_name(setup)()
+    return None if setup is None else pkgutil.resolve_name(setup)()
