@@ -277,7 +277,9 @@ class Transactions(TestCase):
         self.assertGreater(OutboxRow.objects.get(id=result.id).due_at, time.time() + 30)
 
     def test_without_the_table_the_commit_still_adds_the_job(self):
-        with mock.patch.object(Table, 'exists', return_value=False), self.assertLogs('gomq'), transaction.atomic():
+        self.addCleanup(call_command, 'migrate', verbosity=0)
+        call_command('migrate', 'gomq', 'zero', verbosity=0)
+        with mock.patch('gomq.django._table._migrated', set()), self.assertLogs('gomq'), transaction.atomic():
             result, job = idle.enqueue(), tasks.own_task.enqueue()
             self.assert_not_stored(result)
         self.assertEqual((job_of(result)['state'], job.status().state), ('queued', 'queued'))
