@@ -222,6 +222,21 @@ class Errors(unittest.TestCase):
 
         self.assertEqual([run(plain).steps, run(limited).steps], [['good'], ['good']])
 
+    def test_another_try_or_a_step_after_a_success_does_not_count_as_catching(self):
+        def again(job):
+            try:
+                job.step('pay', decline)
+            except Declined:
+                job.step('pay', int)
+
+        async def beside(job):
+            flaky = asyncio.create_task(job.step('flaky', decline))
+            await job.step('first', asyncio.sleep, 0.02)
+            await job.step('second', int)
+            await asyncio.gather(flaky, return_exceptions=True)
+
+        self.assertEqual([run(again).steps, run(beside).steps], [['pay'], ['first', 'second']])
+
     def test_each_branch_may_catch_an_error(self):
         def in_thread(job):
             try:
