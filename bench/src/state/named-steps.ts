@@ -31,7 +31,7 @@ export async function namedSteps({ workDirectory, runs, onProgress }: StateConte
     }
     const middle = (of: (pair: [number, number]) => number) => toThreeDigits(median(pairs.slice(1).map(of)))
     const [gomq, dbos, ratio] = [middle(([a]) => a), middle(([, b]) => b), middle(([a, b]) => a / b)]
-    rows.push({ work: each.work, unit: 'steps/s', gomq, dbos, ratio })
+    rows.push({ work: each.work, unit: 'steps/s', gomq, DBOS: dbos, ratio })
   }
   return rows
 }
