@@ -79,37 +79,46 @@ class Code:
 
 
 def serve(
-    pipe: Connection, parent_pid: int, concurrency: int, setup: Callable[[], object] | None, pickled: bytes
+    pipe: Connection, parent_pid: int, concurrency: int, setup: Callable[[], object] | None, load: Callable[[], Code]
 ) -> None:
     """Runs the jobs that come through the pipe, until the parent says to end.
 
-    The `Code` comes pickled, because its modules may need `setup` before they can be imported.
+    The `Code` is loaded late, because its modules may need `setup` before they can be imported.
     """
-    _note_signals()
+    if not detach_from(parent_pid):
+        return
     if sys.platform != 'win32':
-        # Lets the parent kill those programs together with this process, and keeps them off its terminal.
-        os.setsid()
-        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
         os.register_at_fork(after_in_child=_restore_signals)
-    if sys.platform == 'linux':
-        # Works even while a library keeps all threads of Python from running.
-        ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
-        if os.getppid() != parent_pid:
-            return
     loading.set()
     loop = new_loop(concurrency)
     entered = Setup(loop)
     entered.begin(setup)
-    code = pickle.loads(pickled)
+    code = load()
     loading.clear()
     # A library may have set its own handlers meanwhile.
-    _note_signals()
+    note_signals()
     listen_for_stops()
     _Child(pipe, code, concurrency, loop, entered).run()
     entered.end_plain()
 
 
-def _note_signals() -> None:
+def detach_from(parent_pid: int) -> bool:
+    """Makes this process outlive signals, but not its parent. Returns False if that has ended already."""
+    # A fork inherits what its server has noted.
+    _signalled.clear()
+    note_signals()
+    if sys.platform != 'win32':
+        # Lets the parent kill a handler's programs together with this process, and keeps them off its terminal.
+        os.setsid()
+        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    if sys.platform == 'linux':
+        # Works even while a library keeps all threads of Python from running.
+        ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
+        return os.getppid() == parent_pid
+    return True
+
+
+def note_signals() -> None:
     for number in _SIGNALS:
         # Programs that a handler starts would inherit SIG_IGN.
         signal.signal(number, lambda *_: _signalled.append(True))
@@ -151,6 +160,9 @@ class _Child:
             threading.Thread(target=_run_or_crash, args=[loop], daemon=True).start()
         self._send(Ready(has_teardown=self._setup.is_open))
         _run_or_crash(loops[0])
+        if self._run_tasks not in loops:
+            # Otherwise Python may complain at its exit.
+            self._loop.close()
 
     def tell(self, receipt: str, report: Report) -> None:
         self._send(Tell(receipt, report))
@@ -175,8 +187,8 @@ class _Child:
             os._exit(1)
         self._setup.end_async()
         self._is_ending = True
-        self._for_threads.put(None)
         self._loop.call_soon_threadsafe(self._loop.stop)
+        self._for_threads.put(None)
 
     def _handle(self, message: ToChild) -> None:
         match message:
@@ -327,7 +339,8 @@ class _FunctionRun:
     """
 
     def __init__(self) -> None:
-        self._thread, self._begun_at = threading.current_thread().native_id or 0, time.monotonic()
+        # After a fork, older versions of Python keep the parent's id in `Thread.native_id`.
+        self._thread, self._begun_at = threading.get_native_id(), time.monotonic()
         self._programs = Descendants()
 
     def note_programs(self) -> None:

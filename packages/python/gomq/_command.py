@@ -60,6 +60,7 @@ def main() -> None:
         check_setup(options.get('setup'))
         # A module may have no task of its own, and still configure logging or Sentry.
         options['setup'] = InOrder(options.get('setup'), functools.partial(_load, modules, level))
+        options['preload'] = 'preload' in options and functools.partial(_import_all, modules)
         work(*queues, **options)
     except (GomqError, TypeError) as error:
         sys.exit(f'{command.prog}: {error}')
@@ -74,6 +75,7 @@ def add_work_options(command: argparse.ArgumentParser) -> None:
     add('--timeout', type=_time_limit, metavar='SECONDS', help='the time limit of jobs that have none')
     add('--max-jobs', type=_count, metavar='N', help='replace a process after so many jobs')
     add('--close-timeout', type=_seconds, metavar='SECONDS', help='time for jobs after a signal, or inf (default: 20)')
+    add('--preload', action='store_true', help='import the tasks once, and fork each process from there')
     add('--health-file', metavar='PATH', help='a file to touch each second, for probes')
     add('--setup', metavar='MODULE:NAME', help='a function or a context manager for each process')
     add('--around', metavar='MODULE:NAME', help='a function of the job that returns a context manager')
@@ -118,6 +120,11 @@ def _time_limit(text: str) -> float:
 
 
 def _load(modules: Sequence[str], level: str) -> None:
+    _import_all(modules)
+    logging.basicConfig(level=level.upper(), format=_LOG_FORMAT)
+
+
+def _import_all(modules: Sequence[str]) -> None:
     """An error inside a module keeps its traceback."""
     for module in modules:
         if module.endswith('.py') or not re.fullmatch(r'[\w-]+(\.[\w-]+)*', module):
@@ -128,7 +135,6 @@ def _load(modules: Sequence[str], level: str) -> None:
             if not f'{module}.'.startswith(f'{error.name}.'):
                 raise
             raise UsageError(f'there is no module {module}; start in the folder from which you import it') from None
-    logging.basicConfig(level=level.upper(), format=_LOG_FORMAT)
 
 
 def _choose_queues(modules: Sequence[str], names: Sequence[str] | None) -> list[Any]:

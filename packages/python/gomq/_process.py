@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import math
 import multiprocessing
 import os
@@ -14,7 +15,9 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from multiprocessing.connection import Connection
 from multiprocessing.reduction import ForkingPickler
+from typing import Protocol
 
 from ._attempt import LATE_CHARGE, Attempt
 from ._child import Code, serve
@@ -33,6 +36,63 @@ _FROZEN_SECONDS = 30.0
 _AT_ONCE_BYTES_MAX = 8 * 1024
 
 
+class Started(Protocol):
+    """The part of a process of `multiprocessing` that a worker uses."""
+
+    @property
+    def pid(self) -> int | None: ...
+
+    @property
+    def exitcode(self) -> int | None: ...
+
+    def is_alive(self) -> bool: ...
+
+    def join(self, timeout: float | None = None) -> None: ...
+
+    def kill(self) -> None: ...
+
+    def close(self) -> None: ...
+
+
+class Starter(Protocol):
+    """Starts children. `prepare` and `start` raise ChildProcessError, which says how a process has ended."""
+
+    def prepare(self) -> bool:
+        """Whether a child can start now. It does not wait."""
+
+    def start(self, pipe: Connection) -> Started: ...
+
+    def close(self) -> None: ...
+
+
+class Spawner:
+    """Starts each child as a new Python, which imports the program."""
+
+    def __init__(self, concurrency: int, setup: Callable[[], object] | None, code: Code) -> None:
+        self._arguments = (concurrency, setup, Pickled(code))
+
+    def prepare(self) -> bool:
+        return True
+
+    def start(self, pipe: Connection) -> Started:
+        return spawn(serve, pipe, *self._arguments)
+
+    def close(self) -> None:
+        pass
+
+
+def spawn(run: Callable[..., None], pipe: Connection, *arguments: object) -> Started:
+    """The new process calls `run` with the pipe, the id of this process, and the arguments."""
+    process = _SPAWN.Process(target=run, args=(pipe, os.getpid(), *arguments), name='gomq worker')
+    process.start()
+    return process
+
+
+def end_of(code: int) -> str:
+    """Says how a process with this exit code has ended."""
+    return f'exited with code {code}' if code >= 0 else f'was ended by signal {-code} ({signal.strsignal(-code)})'
+
+
 class Process:
     """Has a thread for each direction of its pipe, so that a child that is busy blocks no other part of the worker.
 
@@ -47,13 +107,7 @@ class Process:
         was_killed: Whether the worker has ended it.
     """
 
-    def __init__(
-        self,
-        concurrency: int,
-        setup: Callable[[], object] | None,
-        code: Code,
-        on_free: Callable[[], None],
-    ) -> None:
+    def __init__(self, starter: Starter, on_free: Callable[[], None]) -> None:
         self.attempts: dict[str, Attempt] = {}
         self.job_count = 0
         self.stuck: set[str] = set()
@@ -69,9 +123,7 @@ class Process:
         self._pipe, theirs = _SPAWN.Pipe()
         self._descriptor = self._pipe.fileno()
         with theirs:
-            arguments = (theirs, os.getpid(), concurrency, setup, _Pickled(code))
-            self._process = _SPAWN.Process(target=serve, args=arguments, name='gomq worker')
-            self._process.start()
+            self._process = starter.start(theirs)
         self._threads = [threading.Thread(target=each, daemon=True) for each in (self._read, self._write)]
         for thread in self._threads:
             thread.start()
@@ -142,9 +194,7 @@ class Process:
         self._pipe.close()
         code = self._process.exitcode or 0
         self._process.close()
-        if code >= 0:
-            return f'exited with code {code}'
-        return f'was ended by signal {-code} ({signal.strsignal(-code)})'
+        return end_of(code)
 
     def _write(self) -> None:
         with contextlib.suppress(OSError):
@@ -187,11 +237,14 @@ class Process:
                 self._pinged_at = math.inf
 
 
-class _Pickled:
-    """Reaches a child as bytes. They are made while it is spawned, because only then can a handler carry a pipe."""
+class Pickled:
+    """Reaches a child as a function that returns the value. Call it only once, because a value owns its pipes.
+
+    The value is pickled while the child is spawned, because only then can a handler carry a pipe.
+    """
 
     def __init__(self, value: object) -> None:
         self._value = value
 
-    def __reduce__(self) -> tuple[type[bytes], tuple[bytes]]:
-        return bytes, (bytes(ForkingPickler.dumps(self._value)),)
+    def __reduce__(self) -> tuple[object, ...]:
+        return functools.partial, (pickle.loads, bytes(ForkingPickler.dumps(self._value)))

@@ -42,11 +42,12 @@ class Program:
         if not callable(self._around) or is_generator(around) or is_async(around):
             raise TypeError(f'around is {around!r}; give a function with @contextlib.contextmanager')
 
-    def check_can_pass(self, setup: Callable[[], object] | None) -> None:
+    def check_can_pass(self, **preparations: object) -> None:
         """Raises TypeError unless a child process can get this program and these hooks, and can call them."""
-        check_setup(setup)
+        for option, function in preparations.items():
+            check_setup(function, option)
         handlers = [('the handler', each) for each in self.handlers.values()]
-        for what, function in [*handlers, ('around', self._around), ('setup', setup)]:
+        for what, function in [*handlers, ('around', self._around), *preparations.items()]:
             try:
                 pickle.dumps(function)
             except Exception as error:
@@ -103,12 +104,13 @@ class InOrder:
         self.parts = [part for part in parts if part is not None]
 
     def __call__(self) -> Iterator[object]:
-        return (part() for part in self.parts)
+        for part in self.parts:
+            yield from part() if isinstance(part, InOrder) else [part()]
 
 
-def check_setup(setup: object) -> None:
+def check_setup(setup: object, option: str = 'setup') -> None:
     if setup is not None and (not callable(setup) or is_generator(setup) or is_async(setup)):
-        raise TypeError(f'setup is {setup!r}; give a plain function or one with @contextmanager, and do not call it')
+        raise TypeError(f'{option} is {setup!r}; give a plain function or one with @contextmanager, and do not call it')
 
 
 def is_async(function: object) -> bool:

@@ -33,7 +33,7 @@ class Setup:
 
     def begin(self, setup: Callable[[], object] | None) -> None:
         """Called in the main thread, before the loop runs."""
-        for manager in setup() if isinstance(setup, InOrder) else InOrder(setup)():
+        for manager in InOrder(setup)():
             if isinstance(manager, contextlib.AbstractAsyncContextManager):
                 self._enter_async(manager)
                 self.is_open = True

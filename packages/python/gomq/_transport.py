@@ -94,6 +94,7 @@ class Transport:
         self.is_failing = False
         self._idle: dict[tuple[int, SplitResult], list[http.client.HTTPConnection]] = {}
         weakref.finalize(self, _close_all, self._idle)
+        transports.add(self)
 
     @property
     def addresses(self) -> Sequence[SplitResult]:
@@ -218,6 +219,10 @@ class Transport:
             connection = http.client.HTTPSConnection(address.netloc, timeout=seconds, context=self._context)
         connection.connect()
         return connection
+
+
+# All of this process.
+transports: weakref.WeakSet[Transport] = weakref.WeakSet()
 
 
 def is_crowded(error: GomqError) -> bool:

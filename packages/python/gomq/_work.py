@@ -31,6 +31,8 @@ class WorkOptions(TypedDict, total=False):
         until: Closes the worker as a signal does, for a worker outside the main thread.
         setup: Runs once in each child, before it imports the handlers' modules and before it takes a job. If it
             returns a context manager, plain or async, the child runs inside that.
+        preload: On Linux, one process imports the handlers' modules before any `setup`, and each child is a copy of
+            it. A function also runs before those imports.
         around: Is called with each job, and returns a context manager in which the handler runs. For an async
             handler, that may be an async one.
         on_dead: Is called in a child with each job that dies in these queues, and a JobDeadError. One of the
@@ -45,6 +47,7 @@ class WorkOptions(TypedDict, total=False):
     close_timeout: float | None
     until: threading.Event | None
     setup: Callable[[], object] | None
+    preload: bool | Callable[[], object]
     around: Around | None
     on_dead: OnDead | None
     timeout: float | None
@@ -94,6 +97,7 @@ def work(*queues: Servable | tuple[Servable, Handlers], **options: Unpack[WorkOp
     worker = Worker(
         sources,
         setup=options.get('setup'),
+        preload=options.get('preload', False),
         processes=options.get('processes', 1),
         concurrency=options.get('concurrency', 1),
         timeout=options.get('timeout'),

@@ -31,6 +31,8 @@ class OptionsTest(unittest.TestCase):
             ('whole number', {'max_jobs': 0}),
             ('plain function', {'setup': load}),
             ('top level', {'setup': lambda: None}),
+            ('preload is .* plain function', {'preload': 'yes'}),
+            ('preload .* top level', {'preload': lambda: None}),
             ('contextmanager', {'around': undecorated}),
             ('top level', {'on_dead': lambda job, error: None}),
             ('job and its error', {'on_dead': 'notify'}),

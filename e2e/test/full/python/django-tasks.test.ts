@@ -62,6 +62,25 @@ test.for<{ settings: string; hook: string; env: Record<string, string> }>([
   else await expect.poll(connections).toEqual([])
 })
 
+test('with --preload, an import may query the database and set up logging', async (context) => {
+  const { broker, folder, manage } = await startProject('django', context, () => ({}))
+  const early = `import logging
+from shop.extra import events
+from shop.framework import task
+from shop.tasks import query
+imported_by = query('select pg_backend_pid()')
+logging.getLogger('django').setLevel(7)
+@task
+def look(): return [query('select pg_backend_pid()') != imported_by, logging.getLogger('django').level, events]`
+  writeFileSync(join(folder, 'early.py'), early)
+  const worker = manage('gomq_worker', 'early', '--preload', '--max-jobs=1', '--setup=shop.extra:set_up')
+  await using mq = await connect(broker.url)
+  for (const _ of [1, 2])
+    expect(await (await mq.queue('default').add({}, { kind: 'early.look' })).result()).toEqual([true, 7, ['setup']])
+  worker.kill('SIGTERM')
+  expect(await worker.exitCode).toBe(0)
+})
+
 test('with DEBUG, the worker runs changed code, also after a syntax error', async (context) => {
   const { broker, folder, manage } = await startProject('django', context, () => ({ SHOP_DEBUG: '1' }))
   const reloader = manage('gomq_worker')

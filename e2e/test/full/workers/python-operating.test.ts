@@ -91,6 +91,7 @@ ${task} check(): return ${task === 'def' ? 'pool.get() is None or pool.get().is_
   expect([await (await queue.add({}, { kind: 'check' })).result(), worker.stdout]).toEqual([true, ''])
   worker.kill('SIGTERM')
   expect([await worker.exitCode, worker.stdout]).toEqual([0, 'left\n'])
+  expect(worker.stderr).not.toContain('Traceback')
 })
 
 test('an async setup that raises ends the worker', async () => {

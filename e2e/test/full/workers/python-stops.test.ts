@@ -129,9 +129,9 @@ if __name__ == '__main__': queue.work(run, concurrency=2)`)
   expect(await neighbour.result()).toBe(true)
 })
 
-test('an interrupted function has ended only when its own programs have', async () => {
+test.for(['preload=False', 'preload=True'])('with %s, an interrupted function ends with its programs', async (mode) => {
   const { queue, work } = await scene()
-  const worker = work('', STEPS)
+  const worker = work(mode, STEPS)
   const server = await resultOf(queue, "[subprocess.Popen(['sleep', '999']).pid, time.sleep(0.05)][0]")
   const limited = async (code: string) => (await queue.add(code, { attemptTimeoutMs: 2_000 })).result()
   await expect(limited("subprocess.run(['sleep', '999'])")).rejects.toThrow('within 2000 ms')

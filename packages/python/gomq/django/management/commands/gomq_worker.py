@@ -11,11 +11,12 @@ from typing import Any
 import django
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
+from django.db import connections
 from django.utils import autoreload
 
 from gomq import GomqError, Queue, work
 from gomq._command import UsageError, add_work_options, check_queue_names, find_hooks
-from gomq._program import check_setup
+from gomq._program import InOrder, check_setup
 from gomq._task import queues_with_tasks
 from gomq._work import WorkOptions
 from gomq.django._connections import guarded_around, guarded_hook
@@ -46,7 +47,12 @@ class Command(BaseCommand):
         try:
             queues, hooks = _choose_queues(options['queues']), find_hooks(given)
             check_setup(hooks.get('setup'))
-            given['setup'] = functools.partial(_prepare_child, options['modules'], given.get('setup'))
+            setup = functools.partial(_call, given['setup']) if 'setup' in given else None
+            # A second `django.setup` would configure logging again, and so undo what the imports have done to it.
+            if options['preload']:
+                given.update(preload=functools.partial(_preload, options['modules']), setup=setup)
+            else:
+                given['setup'] = InOrder(functools.partial(_load, options['modules']), setup)
             given['around'] = guarded_around(hooks.get('around'))
             given['on_dead'] = guarded_hook(hooks['on_dead']) if 'on_dead' in hooks else None
             self.stdout.write(f'Serving the queues {", ".join(queue.name for queue, _ in queues)}.')
@@ -75,8 +81,20 @@ def _all_queues() -> Iterator[tuple[Queue, Any]]:
     yield from declared_handlers()
 
 
-def _prepare_child(modules: list[str], setup: str | None) -> object:
-    """`setup` comes by its name, because its module may import models."""
+def _load(modules: list[str]) -> None:
     django.setup()
     import_project(modules)
-    return None if setup is None else pkgutil.resolve_name(setup)()
+
+
+def _preload(modules: list[str]) -> None:
+    _load(modules)
+    for connection in connections.all(initialized_only=True):
+        connection.close()
+        # A pool keeps the connections that were closed.
+        if hasattr(connection, 'close_pool'):
+            connection.close_pool()
+
+
+def _call(setup: str) -> object:
+    """`setup` comes by its name, because its module may import models."""
+    return pkgutil.resolve_name(setup)()
