@@ -9,12 +9,15 @@ export class CondaPackage {
   readonly bin: string
   readonly #name: string
   readonly #prefix: string
-  readonly #versions: string
+  readonly #packages: readonly string[]
 
-  /** @param versions  as conda takes them, such as `>=4` */
-  constructor(name: string, versions: string) {
+  /**
+   * @param versions  as conda takes them, such as `>=4`
+   * @param others    more packages for its environment
+   */
+  constructor(name: string, versions: string, others: readonly string[] = []) {
     this.#name = name
-    this.#versions = versions
+    this.#packages = [name + versions, ...others]
     this.#prefix = join(CONDA_FOLDER, name)
     this.bin = join(this.#prefix, 'bin')
   }
@@ -31,7 +34,7 @@ export class CondaPackage {
     if (this.version === undefined && mayInstall) {
       const options = ['--yes', '--prefix', this.#prefix, '--override-channels', '--channel', 'conda-forge']
       const env = { ...process.env, MAMBA_ROOT_PREFIX: CONDA_FOLDER, MAMBA_REGISTER_ENVS: 'false' }
-      spawnSync('micromamba', ['create', ...options, this.#name + this.#versions], { stdio: 'ignore', env })
+      spawnSync('micromamba', ['create', ...options, ...this.#packages], { stdio: 'ignore', env })
     }
     if (this.version !== undefined) return undefined
     return `${this.#name} is not installed; with micromamba on the PATH and without --no-install it comes from conda-forge`

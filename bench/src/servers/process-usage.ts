@@ -51,12 +51,22 @@ function peakBytesOf(pid: number): number {
   }
 }
 
-/** Like {@link usageOf}, for a process with its children. The CPU time includes children that have ended. */
+/** Like {@link usageOf}, for a process with its descendants. The CPU time includes those that have ended. */
 export function usageWithChildren(pid: number): Usage {
-  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)
-  const usage = usageOf([pid, ...children.map(Number)])
-  const [userSec, kernelSec] = statFieldsOf(pid)!
-    .slice(13, 15)
-    .map((ticks) => Number(ticks) / TICKS_PER_SEC) as [number, number]
+  const pids = treeOf(pid)
+  const usage = usageOf(pids)
+  const stats = pids.map(statFieldsOf)
+  const secondsIn = (field: number) => stats.reduce((sum, each) => sum + Number(each?.[field] ?? 0), 0) / TICKS_PER_SEC
+  const [userSec, kernelSec] = [secondsIn(13), secondsIn(14)]
   return { ...usage, cpuSec: usage.cpuSec + userSec + kernelSec, kernelSec: usage.kernelSec + kernelSec }
+}
+
+/** A process, the children of its main thread, and so on. Empty if it has ended. */
+function treeOf(pid: number): number[] {
+  try {
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)
+    return [pid, ...children.map(Number).flatMap(treeOf)]
+  } catch {
+    return []
+  }
 }

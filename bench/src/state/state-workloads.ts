@@ -16,6 +16,7 @@ import { outboxRates } from './outbox.js'
 import { outputReaders } from './output-readers.js'
 import { pauses } from './pauses.js'
 import { previews } from './previews.js'
+import { pythonChildren } from './python-children.js'
 import { pythonWorkers } from './python-workers.js'
 import { queueLists } from './queue-lists.js'
 import { recovery } from './recovery.js'
@@ -64,6 +65,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   sessions,
   'http-workers': httpWorkers,
   'python-workers': pythonWorkers,
+  'python-children': pythonChildren,
   sqs,
   outbox: outboxRates,
   'tenant-wait': tenantWait,
