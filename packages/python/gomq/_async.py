@@ -8,7 +8,7 @@ import ssl
 from collections.abc import AsyncIterator, Iterable
 from typing import TYPE_CHECKING
 
-from ._async_handle import AsyncFoundJob, AsyncJobHandle, add_async, in_thread
+from ._async_handle import AsyncFoundJob, AsyncJobHandle, add_async, add_on_commit_async, in_thread
 from ._client import Client, connect
 from ._filter import JobFilter, filter_fields
 from ._handle import deadline_in
@@ -72,14 +72,15 @@ class AsyncQueue:
 
     async def add(self, value: object, **options: Unpack[JobOptions]) -> AsyncJobHandle:
         """See `Queue.add`. Adds that wait at the same time share a request, and each has its own answer or error."""
-        return AsyncJobHandle(await add_async(self._queue, self.prepare(value, **options)))
+        return AsyncJobHandle(await add_async(self._queue, self._queue._prepare_one(value, options)))
 
     async def add_all(self, jobs: Iterable[object], **options: Unpack[JobOptions]) -> list[AsyncJobHandle]:
         """See `Queue.add_all`."""
         new, deadline = self._queue._prepare_all(jobs, options), deadline_in(self._queue._timeout)
-        return [
-            AsyncJobHandle(job) for job in await in_thread(self._queue, lambda: self._queue._add_all(new, deadline))
-        ]
+        handles = await add_on_commit_async(self._queue, new, lambda: self._queue._request_of_all(new))
+        if handles is None:
+            handles = await in_thread(self._queue, lambda: self._queue._add_all(new, deadline))
+        return [AsyncJobHandle(job) for job in handles]
 
     def prepare(self, value: object, **options: Unpack[JobOptions]) -> NewJob:
         """See `Queue.prepare`."""

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Mapping
 from typing import TYPE_CHECKING, Generic, TypeVar
 
 from ._found import FoundJob
 from ._handle import JobHandle, JobStatus, OutputItem, Step, Wait
 from ._options import NewJob
+from ._outbox import frameworks_for
 from ._producer import Producer
 from ._results import Result_co
 from ._values import snapshot
@@ -23,9 +24,21 @@ class AsyncJobHandle(Generic[Result_co]):
     """Like `JobHandle`. Cancelling the task that waits for a job does not cancel the job."""
 
     def __init__(self, job: JobHandle[Result_co]) -> None:
-        self.id = job.id
-        self.is_duplicate = job.is_duplicate
         self._job = job
+
+    @property
+    def id(self) -> str:
+        """See `JobHandle`."""
+        return self._job.id
+
+    @property
+    def is_duplicate(self) -> bool:
+        """See `JobHandle`."""
+        return self._job.is_duplicate
+
+    @property
+    def _has_task(self) -> bool:
+        return getattr(self._job, '_has_task', False)
 
     def __repr__(self) -> str:
         return f'<AsyncJobHandle {self.id}>'
@@ -99,7 +112,19 @@ async def in_thread(caller: Producer | JobHandle, call: Callable[[], _Answer]) -
 
 
 async def add_async(queue: Producer, job: NewJob) -> JobHandle:
+    if handles := await add_on_commit_async(queue, [job], lambda: queue._request_of(job)):
+        return handles[0]
     return await _dispatcher_of(queue).add(queue, job)
+
+
+async def add_on_commit_async(
+    queue: Producer, jobs: list[NewJob], request: Callable[[], Mapping[str, object]]
+) -> list[JobHandle] | None:
+    """Like `Producer._add_on_commit`."""
+    for framework in frameworks_for(jobs):
+        if handles := await framework.add_async(queue._transport, queue._timeout, request()):
+            return handles
+    return None
 
 
 def _dispatcher_of(caller: Producer | JobHandle) -> Dispatcher:

@@ -12,6 +12,7 @@ from ._options import (
     QueueSettings,
     fields_of,
 )
+from ._outbox import transports
 from ._task import Queue
 from ._transport import Transport, addresses_of
 
@@ -67,6 +68,7 @@ class Client:
 
     def queue(self, name: str, **settings: Unpack[QueueSettings]) -> Queue:
         """Returns a queue, which its first job or worker creates. A producer overwrites no setting."""
+        transports.setdefault(name, self._transport)
         return Queue(self._transport, self._timeout, name, fields_of(settings, QueueSettings.__annotations__))
 
     def close(self) -> None:

@@ -120,7 +120,7 @@ class JobHandle(Generic[Result_co]):
 
     def status(self) -> JobStatus:
         """The job's state now."""
-        query, deadline = {'id': self.id, 'exactIntegers': 'true'}, deadline_in(self._timeout)
+        query, deadline = {'id': self._stored_id(), 'exactIntegers': 'true'}, deadline_in(self._timeout)
         job = self._transport.request('GET', 'jobs', query, deadline=deadline)
         if job.get('encoding') == 'text':
             # Only `raw` tells text from bytes that are valid UTF-8.
@@ -152,7 +152,7 @@ class JobHandle(Generic[Result_co]):
 
     def cancel(self, *, children: bool = False) -> bool:
         """Cancels the job, and with `children` its descendants. Returns False if all had finished before."""
-        query = {'id': self.id, 'children': 'true' if children else None}
+        query = {'id': self._stored_id(), 'children': 'true' if children else None}
         return bool(self._change('DELETE', 'jobs', query)['isCancelled'])
 
     def complete(self, result: object = None) -> None:
@@ -175,14 +175,20 @@ class JobHandle(Generic[Result_co]):
             GomqError: The job is not dead, or has no such step.
         """
         step = {} if from_step is None else {'fromStep': from_step}
-        self._change('PUT', 'jobs/retry', encode({'id': self.id, 'clearCheckpoint': clear_checkpoint, **step}))
+        self._change(
+            'PUT', 'jobs/retry', encode({'id': self._stored_id(), 'clearCheckpoint': clear_checkpoint, **step})
+        )
 
     def steps(self) -> list[Step]:
         """The steps that the job has stored, in that order."""
-        query, deadline = {'id': self.id, 'exactIntegers': 'true'}, deadline_in(self._timeout)
+        query, deadline = {'id': self._stored_id(), 'exactIntegers': 'true'}, deadline_in(self._timeout)
         return [
             _step_of(each) for each in self._transport.request('GET', 'jobs/steps', query, deadline=deadline)['steps']
         ]
+
+    def _stored_id(self, wait: Wait | None = None) -> str:
+        """The id under which the broker has the job. The handle of an outbox's job waits here for its row."""
+        return self.id
 
     def _returning(self, hint: object) -> JobHandle[Any]:
         self._result_hint, self._is_of_task = hint, True
@@ -196,7 +202,7 @@ class JobHandle(Generic[Result_co]):
         return result_snapshot(result, self._result_hint) if self._is_of_task else snapshot(result, 'the result')
 
     def _complete(self, result: object) -> None:
-        self._change('PUT', 'jobs/complete', request_body({'id': self.id, 'result': result}))
+        self._change('PUT', 'jobs/complete', request_body({'id': self._stored_id(), 'result': result}))
 
     def _poll_end(self, wait: Wait, seconds: float = _POLL_SECONDS) -> JobStatus | None:
         """None if the job has not finished within `seconds`. Raises WaitTimeoutError if the wait is over then."""
@@ -230,11 +236,12 @@ class JobHandle(Generic[Result_co]):
         )
 
     def _poll(self, path: str, wait: Wait, seconds_max: float, after: str | None = None) -> Any:
+        id = self._stored_id(wait)
         seconds = max(0, min(seconds_max, wait.deadline - time.monotonic()))
         return self._transport.request(
             'GET',
             path,
-            {'id': self.id, 'after': after, 'waitMs': math.ceil(seconds * 1000), 'exactIntegers': 'true'},
+            {'id': id, 'after': after, 'waitMs': math.ceil(seconds * 1000), 'exactIntegers': 'true'},
             patience=seconds + PATIENCE_SECONDS,
             deadline=wait.deadline,
             gives_up=wait.is_over,

@@ -124,6 +124,11 @@ class NewJob(Generic[Result_co]):
     _fields: Mapping[str, object]
     _value: object = field(repr=False)
     _settings: Mapping[str, object] | None = field(default=None, repr=False)
+    # Whether it is a task's job, or waits for one.
+    _has_task: bool = field(default=False, repr=False, compare=False)
+
+    def _of_task(self) -> NewJob[Any]:
+        return replace(self, _has_task=True)
 
     @property
     def _has_children(self) -> bool:
@@ -158,12 +163,13 @@ def _checked_job(
 ) -> NewJob:
     fields = fields_of({**options, 'after': None, 'headers': None}, JobOptions.__annotations__)
     fields['headers'] = options.get('headers') and dict(options['headers'])
-    if options.get('after') is not None:
-        fields.update(_flow_of(options['after']))
+    if (after := options.get('after')) is not None:
+        fields.update(_flow_of(after := after if isinstance(after, str) else list(after)))
+    has_task = any(getattr(child, '_has_task', False) for child in after or ())
     if isinstance(value, bytes | bytearray | memoryview):
         fields['encoding'] = 'base64'
         value = base64.b64encode(value).decode()
-    return NewJob(queue, fields, payload_snapshot(value), settings)
+    return NewJob(queue, fields, payload_snapshot(value), settings, has_task)
 
 
 def new_schedule(

@@ -1,49 +1,35 @@
-"""The outbox: a table in the application's database, in which a job commits with the rows of its transaction.
-
-A row is deleted only after the broker has stored its job. The row has the job's id, so sending it twice makes one job.
-"""
+"""The outbox: a table in the application's database, in which a job commits with the rows of its transaction."""
 
 from __future__ import annotations
 
-import contextlib
-import functools
-import secrets
-import threading
-import time
 import weakref
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field, replace
-from typing import Protocol
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass
+from typing import Any, Protocol, TypeVar
 
-from ._errors import GomqError, UnavailableError
-from ._handle import deadline_in
+from ._handle import JobHandle
 from ._options import NewJob
-from ._producer import Producer
-from ._transport import PATIENCE_SECONDS, Transport, log
-from ._values import encode
+from ._transport import Transport
 
 TABLE_NAME = 'gomq_outbox'
-# The rows that one database transaction locks.
+# The rows that one query of a sweep reads.
 BATCH_ROWS_MAX = 100
+# Other processes leave a new row to its producer for so long, and look at the table as often.
+SWEEP_SECONDS = 5
 
-# Workers leave a new row to its producer for so long, and look at the table as often.
-_SWEEP_SECONDS = 5
-# The cause of a refusal may pass: a full broker, a missing permission, a child that another row adds.
-_SET_ASIDE_SECONDS = 60
-# After a broker has not answered, a producer leaves its rows to the workers for so long.
-_REST_SECONDS = 5
-
-_resting_until: weakref.WeakKeyDictionary[Transport, float] = weakref.WeakKeyDictionary()
+_Answer = TypeVar('_Answer')
 
 
 @dataclass(frozen=True)
 class Row:
-    """A job that the broker may not have yet.
+    """A request that the broker may not have yet, or the note that a job was a duplicate.
 
     Attributes:
-        request: The JSON body of `POST /v1/jobs`.
-        due_at: From when on workers send it, in seconds since 1970.
-        refusal: Why the broker has refused it; empty if it has not.
+        id: That of the request's first job, or of the duplicate.
+        request: The JSON body of `POST /v1/jobs` or `POST /v1/jobs/add-all`; empty in a note.
+        due_at: From when on a sweep sends the request or deletes the note, in seconds since 1970.
+        refusal: Why the broker has refused the request; empty if it has not.
+        duplicate_of: In a note, the id of the earlier job; empty if the broker no longer keeps that.
     """
 
     id: str
@@ -51,106 +37,86 @@ class Row:
     request: str
     due_at: float
     refusal: str = ''
-
-
-@dataclass
-class Sent:
-    """What became of some rows: the ids to delete, and the rows to update. The others stay as they are."""
-
-    stored: list[str] = field(default_factory=list)
-    refused: list[Row] = field(default_factory=list)
-
-
-Send = Callable[[list[Row]], Sent]
+    duplicate_of: str = ''
 
 
 class Table(Protocol):
     """The outbox of one database."""
 
-    def relay(self, queue: str, ids: Sequence[str] | None, send: Send) -> Sent:
-        """Passes a batch of the queue's committed rows to `send`, the oldest first, and stores what became of them.
+    def find(self, ids: Collection[str]) -> list[Row]:
+        """The rows with these ids."""
 
-        Args:
-            ids: The rows to send; None for those that are due. Rows that another process has locked are skipped.
+    def due(self, time: float, queues: Collection[str] | None) -> list[Row]:
+        """A batch of the rows that are due at this time, the oldest first. Without `queues`, those of all queues."""
+
+    def replace(self, row: Row, send: Callable[[], list[Row]]) -> None:
+        """In one transaction, deletes the row, then calls `send`, and inserts what that returns.
+
+        So a database that could not forget the row never sends it. Does nothing if the row is gone, has another
+        `due_at`, or is locked by another process.
         """
 
-
-class AddToTransaction(Protocol):
-    def __call__(self, queue: Producer, job: NewJob, /) -> str | None:
-        """Returns the id of the job that the commit will add; None if no transaction is open."""
+    def apart(self, work: Callable[[Table], _Answer]) -> _Answer:
+        """Lets any thread without an event loop use the table, and leaves no connection open for that thread."""
 
 
+class Framework(Protocol):
+    """Knows the open transactions of its caller."""
+
+    def add(self, transport: Transport, timeout: float, request: Mapping[str, Any], /) -> list[JobHandle] | None:
+        """Returns the jobs that the commit will add; None if no transaction is open."""
+
+    async def add_async(
+        self, transport: Transport, timeout: float, request: Mapping[str, Any], /
+    ) -> list[JobHandle] | None:
+        """Like `add`."""
+
+
+frameworks: list[Framework] = []
 # The tables that the workers of this process sweep.
 tables: list[Table] = []
-# The frameworks that know the open transaction of a thread.
-frameworks: list[AddToTransaction] = []
+# A row names only its queue. This has the client of each queue that the process knows.
+transports: weakref.WeakValueDictionary[str, Transport] = weakref.WeakValueDictionary()
 
 
-def add_to_transaction(queue: Producer, job: NewJob) -> str | None:
-    """See `AddToTransaction`."""
-    return next(filter(None, (add(queue, job) for add in frameworks)), None)
+def frameworks_for(jobs: Collection[NewJob]) -> list[Framework]:
+    """Only the jobs of tasks wait for a commit, with the others of their request."""
+    return frameworks if frameworks and any(job._has_task for job in jobs) else []
 
 
-def new_row(queue: Producer, job: NewJob) -> Row:
-    """Gives the job its id."""
-    id = secrets.token_hex(12)
-    return Row(id, queue.name, encode({**queue._request_of(job), 'id': id}).decode(), time.time() + _SWEEP_SECONDS)
+def job_id(row_id: str, index: int) -> str:
+    """The id of a row's job. Its last three digits are the index, so it leads back to the row."""
+    return f'{row_id[:21]}{index:03x}'
 
 
-def send_committed(table: Table, queue: Producer, ids: Sequence[str]) -> None:
-    """Tries once to send the rows of a transaction that has ended. It raises nothing, because workers send the rest."""
-    for start in range(0, len(ids), BATCH_ROWS_MAX):
-        if time.monotonic() < _resting_until.get(queue._transport, 0):
-            return
-        try:
-            table.relay(queue.name, ids[start : start + BATCH_ROWS_MAX], functools.partial(_send, queue, 0))
-        except Exception as error:
-            log.warning('the outbox of the queue %s is left to the workers: %s', queue.name, error)
-            return
+def rows_of(table: Table, ids: Collection[str]) -> dict[str, Row]:
+    """For each of these jobs that has one: the row that will add it, or the note that it was a duplicate."""
+    rows = {row.id: row for row in table.find({*ids, *(job_id(id, 0) for id in ids)})} if ids else {}
+    unsent = {id: row for id in ids if (row := rows.get(job_id(id, 0))) and row.request}
+    return unsent | {id: rows[id] for id in ids if id in rows}
 
 
-@contextlib.contextmanager
-def sweeping(queues: Sequence[Producer]) -> Iterator[None]:
-    """Within the block, sends the due rows of these queues. A database that hangs holds up only its own thread."""
-    ended = threading.Event()
-    for table in tables:
-        threading.Thread(target=_sweep, args=(table, queues, ended), name='gomq outbox', daemon=True).start()
-    try:
-        yield
-    finally:
-        ended.set()
+def jobs_in(request: Mapping[str, Any]) -> list[Any]:
+    """The jobs for which the broker answers a request."""
+    return list(request.get('jobs', [request]))
 
 
-def _sweep(table: Table, queues: Sequence[Producer], ended: threading.Event) -> None:
-    is_failing = False
-    while not ended.is_set():
-        has_more, failure = False, None
-        for queue in queues:
-            try:
-                sent = table.relay(queue.name, None, functools.partial(_send, queue, PATIENCE_SECONDS))
-                has_more |= len(sent.stored) + len(sent.refused) == BATCH_ROWS_MAX
-            except Exception as error:
-                failure = error
-        if failure is not None and not is_failing:
-            log.warning('the table %s cannot be swept: %s; trying again', TABLE_NAME, failure)
-        is_failing = failure is not None
-        ended.wait(0 if has_more else _SWEEP_SECONDS)
+def path_of(request: Mapping[str, Any]) -> str:
+    return 'jobs/add-all' if 'jobs' in request else 'jobs'
 
 
-def _send(queue: Producer, seconds: float, rows: list[Row]) -> Sent:
-    sent = Sent()
-    for row in rows:
-        try:
-            queue._handle_of(
-                queue._transport.request('POST', 'jobs', row.request.encode(), deadline=deadline_in(seconds))
-            )
-        except UnavailableError:
-            _resting_until[queue._transport] = time.monotonic() + _REST_SECONDS
-            break
-        except GomqError as error:
-            if not row.refusal:
-                log.error('the job %s of the queue %s is set aside in %s: %s', row.id, row.queue, TABLE_NAME, error)
-            sent.refused.append(replace(row, due_at=time.time() + _SET_ASIDE_SECONDS, refusal=str(error)))
-        else:
-            sent.stored.append(row.id)
-    return sent
+def children_of(request: Mapping[str, Any]) -> set[str]:
+    """The ids that a request names in `after`."""
+    return {id for job in _parents_in(request) for id in job['after'] if isinstance(id, str)}
+
+
+def follow_duplicates(request: Mapping[str, Any], earlier: Mapping[str, str]) -> None:
+    """Changes the request: in place of a child that was a duplicate, its parents wait for the earlier job."""
+    for job in _parents_in(request):
+        if borrowed := [earlier[id] for id in job['after'] if earlier.get(id)]:
+            job['after'] = [earlier.get(id) or id for id in job['after']]
+            job['duplicates'] = [*job.get('duplicates', []), *borrowed]
+
+
+def _parents_in(request: Mapping[str, Any]) -> list[Any]:
+    return [job for job in (*jobs_in(request), *request.get('children', [])) if 'after' in job]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ._errors import GomqError
@@ -19,6 +19,7 @@ from ._options import (
     running_job,
     with_python_names,
 )
+from ._outbox import frameworks_for
 from ._schedules import Schedule, schedule_of
 from ._tenants import Tenant, TenantChange, change_fields, tenant_of
 from ._transport import Transport, is_busy, log
@@ -44,16 +45,23 @@ class Producer:
     def add(self, value: object, **options: Unpack[JobOptions]) -> JobHandle:
         """Enqueues a JSON value or bytes, and returns when the job is on disk. A lost request is sent again safely.
 
+        It also takes a job from `prepare`. Inside a transaction of Django, a task's job exists exactly if that commits.
+
         Raises:
             InvalidValueError: The value or an option is not valid.
             NoRoomError: The broker is full.
             UnavailableError: No broker has answered, and the job may or may not be stored.
         """
-        return self._add(self.prepare(value, **options), deadline_in(self._timeout))
+        job = self._prepare_one(value, options)
+        if handles := self._add_on_commit([job], lambda: self._request_of(job)):
+            return handles[0]
+        return self._add(job, deadline_in(self._timeout))
 
     def add_all(self, jobs: Iterable[object], **options: Unpack[JobOptions]) -> list[JobHandle]:
         """Enqueues up to 1,000 jobs, all or none. Each comes from `prepare`, or is a value for the `options`."""
-        return self._add_all(self._prepare_all(jobs, options), deadline_in(self._timeout))
+        new = self._prepare_all(jobs, options)
+        handles = self._add_on_commit(new, lambda: self._request_of_all(new))
+        return handles or self._add_all(new, deadline_in(self._timeout))
 
     def prepare(self, value: object, **options: Unpack[JobOptions]) -> NewJob:
         """Describes a job for `Job.call`, `add_all` or `Job.suspend`. It stores nothing."""
@@ -172,15 +180,29 @@ class Producer:
         """Forgets what a tenant, or with None the queue, has used of its rate. Returns that amount."""
         return float(self._store('PUT', 'groups/reset-used', {'name': self._group, 'tenant': tenant})['cleared'])
 
+    def _prepare_one(self, value: object, options: JobOptions) -> NewJob:
+        if not isinstance(value, NewJob):
+            return self.prepare(value, **options)
+        if options:
+            raise TypeError('a prepared job has its options already; give them to prepare, or to using')
+        if value.queue != self.name:
+            raise ValueError(f'a job was prepared for another queue than {self.name}')
+        return value
+
     def _prepare_all(self, jobs: Iterable[object], options: JobOptions) -> list[NewJob]:
         if isinstance(jobs, str | bytes | Mapping):
             raise TypeError('add_all takes a list of values; use add for one')
-        new = [job if isinstance(job, NewJob) else self.prepare(job, **options) for job in jobs]
-        if any(job.queue != self.name for job in new):
-            raise ValueError(f'a job was prepared for another queue than {self.name}')
+        new = [self._prepare_one(job, {} if isinstance(job, NewJob) else options) for job in jobs]
         if any(job._has_children for job in new):
             raise TypeError('add_all takes no job that has prepared jobs in after; enqueue that job by itself')
         return new
+
+    def _add_on_commit(self, jobs: list[NewJob], request: Callable[[], Mapping[str, object]]) -> list[JobHandle] | None:
+        """None unless the jobs wait for an open transaction."""
+        for framework in frameworks_for(jobs):
+            if handles := framework.add(self._transport, self._timeout, request()):
+                return handles
+        return None
 
     def _add(self, job: NewJob, deadline: float) -> JobHandle:
         return self._handle_of(self._enqueue('jobs', self._request_of(job), deadline))
@@ -193,12 +215,15 @@ class Producer:
     def _add_all(self, jobs: list[NewJob], deadline: float) -> list[JobHandle]:
         if not jobs:
             return []
+        answer = self._enqueue('jobs/add-all', self._request_of_all(jobs), deadline)
+        return [self._handle_of(added) for added in answer['jobs']]
+
+    def _request_of_all(self, jobs: list[NewJob]) -> dict[str, object]:
         items = [job._item(followUpOf=running_job.get()) for job in jobs]
         request: dict[str, object] = {'queue': self.name, 'jobs': items, 'exactIntegers': True}
         if self._settings:
             request['settings'] = self._settings
-        answer = self._enqueue('jobs/add-all', request, deadline)
-        return [self._handle_of(added) for added in answer['jobs']]
+        return request
 
     def _pages(self, query: Mapping[str, object]) -> Iterator[list[JobHandle]]:
         page = None

@@ -11,10 +11,9 @@ from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec,
 from ._arguments import Arguments
 from ._async_handle import AsyncJobHandle, add_async
 from ._declared_schedules import declared_schedule
-from ._handle import JobHandle, deadline_in
+from ._handle import JobHandle
 from ._job import AsyncJob, BaseJob, Handlers, Job
 from ._options import JobOptions, NewJob, ScheduleTimes, TaskOptions, fields_of, job_options_in
-from ._outbox import add_to_transaction
 from ._producer import Producer
 from ._program import is_async
 from ._results import result_hints
@@ -124,9 +123,7 @@ class Task(Generic[_P, _Result]):
             InvalidValueError: An argument cannot be stored, or does not fit its annotation.
         """
         hint = self._arguments.result_hint
-        if id := add_to_transaction(self.queue, job := self.prepare(*args, **kwargs)):
-            return self.job(id)
-        return self.queue._add(job, deadline_in(self.queue._timeout))._returning(hint)
+        return self.queue.add(self.prepare(*args, **kwargs))._returning(hint)
 
     async def enqueue_async(self, /, *args: _P.args, **kwargs: _P.kwargs) -> AsyncJobHandle[_Result]:
         """Like `enqueue`, for asyncio."""
@@ -148,7 +145,7 @@ class Task(Generic[_P, _Result]):
 
     def prepare(self, /, *args: _P.args, **kwargs: _P.kwargs) -> NewJob[_Result]:
         """Describes a call for `Job.call`, `Queue.add_all` or `Job.suspend`. It stores nothing."""
-        return self.queue.prepare(self._arguments.payload_of(args, kwargs), **self._options)
+        return self.queue.prepare(self._arguments.payload_of(args, kwargs), **self._options)._of_task()
 
     def schedule(self, name: str, when: ScheduleTimes, /, *args: _P.args, **kwargs: _P.kwargs) -> None:
         """Creates or replaces a schedule that calls the function with these arguments. See `Queue.schedule`.

@@ -124,6 +124,7 @@ class Transport:
         content: bytes | Mapping[str, object],
         *,
         is_change: bool = False,
+        key: str | None = None,
         patience: float = PATIENCE_SECONDS,
         deadline: float = math.inf,
         gives_up: Callable[[], bool] = lambda: False,
@@ -135,12 +136,15 @@ class Transport:
         Args:
             content: A body, or the parameters of a query.
             is_change: Whether a repeated request needs an idempotency key to take effect only once.
+            key: That key, if later calls repeat the request too.
             patience: Seconds that each broker has to answer.
             may_pass: Whether the request is repeated after this refusal.
         """
         if stand_in := self.stand_in():
             return stand_in.request(method, path, content)
-        headers = {**self._headers, 'Idempotency-Key': uuid.uuid4().hex} if is_change else dict(self._headers)
+        headers = dict(self._headers)
+        if key or is_change:
+            headers['Idempotency-Key'] = key or uuid.uuid4().hex
         body = content if isinstance(content, bytes) else None
         if isinstance(content, bytes):
             headers['Content-Type'] = 'application/json'

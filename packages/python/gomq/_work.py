@@ -6,13 +6,12 @@ import difflib
 import os
 import threading
 from collections.abc import Callable, Mapping
-from typing import TYPE_CHECKING, Any, Protocol, TypedDict, cast
+from typing import TYPE_CHECKING, Any, Protocol, TypedDict
 
 from ._declared_schedules import DeclaredSchedules
 from ._job import Handlers
-from ._outbox import sweeping
-from ._producer import Producer
 from ._program import Around, OnDead, Program, is_async
+from ._relay import sweeping
 from ._source import Source
 from ._transport import Transport
 
@@ -104,7 +103,8 @@ def work(*queues: Servable | tuple[Servable, Handlers], **options: Unpack[WorkOp
         max_jobs=options.get('max_jobs'),
         health_file=options.get('health_file'),
     )
-    with sweeping([cast(Producer, each[0] if isinstance(each, tuple) else each) for each in queues]):
+    served = [each[0] if isinstance(each, tuple) else each for each in queues]
+    with sweeping({queue.name: queue._transport for queue in served}):
         worker.run(options.get('close_timeout', 20), options.get('until'))
 
 

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-import functools
-import threading
-import time
-from collections.abc import Sequence
+from collections import deque
+from collections.abc import Callable, Collection
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
 import sqlalchemy as sa
@@ -15,8 +13,10 @@ from sqlalchemy.util import await_only, greenlet_spawn
 
 from ._async_handle import AsyncJobHandle
 from ._handle import JobHandle
-from ._outbox import BATCH_ROWS_MAX, TABLE_NAME, Row, Send, Sent, new_row, send_committed, tables
-from ._task import Queue, Task
+from ._outbox import BATCH_ROWS_MAX, TABLE_NAME, Row, Table, tables
+from ._pending import Pending
+from ._relay import send_committed
+from ._task import Task
 
 if TYPE_CHECKING:
     from sqlalchemy.ext.asyncio import AsyncEngine, AsyncSession
@@ -46,25 +46,27 @@ class Outbox:
             sa.Column('request', sa.Text().with_variant(sa.Text(2**30), 'mysql', 'mariadb'), nullable=False),
             sa.Column('due_at', sa.Double(), nullable=False),
             sa.Column('refusal', sa.Text(), nullable=False),
-            sa.Index(f'{TABLE_NAME}_due', 'queue', 'due_at'),
+            sa.Column('duplicate_of', sa.String(24), nullable=False),
+            sa.Index(f'{TABLE_NAME}_due', 'due_at'),
             keep_existing=True,
         )
         self._rows = _Rows(self._engine, self._table)
-        tables.append(_AsyncSweep(self._engine, self._table) if self._engine.dialect.is_async else self._rows)
+        tables.append(self._rows)
 
     def enqueue(
         self, session: Session | scoped_session[Any], task: Task[_P, _Result], /, *args: _P.args, **kwargs: _P.kwargs
     ) -> JobHandle[_Result]:
         """Like `task.enqueue`, but the job exists exactly if the session's transaction commits."""
         session = session() if isinstance(session, scoped_session) else session
-        row = new_row(task.queue, task.prepare(*args, **kwargs))
-        session.execute(self._table.insert(), vars(row), bind_arguments={'bind': self._bind_of(session)})
+        queue = task.queue
+        pending = Pending(queue._transport, queue._timeout, queue._request_of(task.prepare(*args, **kwargs)))
+        session.execute(self._table.insert(), vars(pending.row), bind_arguments={'bind': self._bind_of(session)})
         if self not in session.info:
-            session.info[self] = {}
+            session.info[self] = deque()
             # Unlike `after_commit`, this comes when the session has given its connection back to the pool.
             sa.event.listen(session, 'after_transaction_end', self._handle_end)
-        session.info[self].setdefault(task.queue, []).append(row.id)
-        return task.job(row.id)
+        session.info[self].append(pending)
+        return pending.handles[0]._returning(task._arguments.result_hint)
 
     async def enqueue_async(
         self, session: AsyncSession, task: Task[_P, _Result], /, *args: _P.args, **kwargs: _P.kwargs
@@ -78,55 +80,57 @@ class Outbox:
 
     def _handle_end(self, session: Session, transaction: Any) -> None:
         """The table tells which rows have committed, whatever savepoints were rolled back."""
-        pending: dict[Queue, list[str]] = session.info[self]
+        pending: deque[Pending] = session.info[self]
         while transaction.parent is None and pending:
-            send_committed(self._rows, *pending.popitem())
+            send_committed(self._rows, pending.popleft())
 
 
 class _Rows:
-    """The `Table` of an engine. With an async engine, call it from one of SQLAlchemy's greenlets."""
+    """The `Table` of an engine. With an async engine, call it from one of SQLAlchemy's greenlets, or use `apart`."""
 
     def __init__(self, engine: sa.Engine, table: sa.Table) -> None:
         self._engine, self._table = engine, table
 
-    def relay(self, queue: str, ids: Sequence[str] | None, send: Send) -> Sent:
-        table, column = self._table, self._table.c
-        chosen = column.due_at <= time.time() if ids is None else column.id.in_(ids)
-        query = table.select().where(column.queue == queue, chosen).order_by(column.due_at).limit(BATCH_ROWS_MAX)
-        with self._engine.begin() as connection:
-            rows = [Row(*each) for each in connection.execute(query.with_for_update(skip_locked=True))]
-            sent = await_only(asyncio.to_thread(send, rows)) if self._engine.dialect.is_async else send(rows)
-            if sent.stored:
-                connection.execute(table.delete().where(column.id.in_(sent.stored)))
-            for row in sent.refused:
-                connection.execute(
-                    table.update().where(column.id == row.id), {'due_at': row.due_at, 'refusal': row.refusal}
-                )
-        return sent
+    def find(self, ids: Collection[str]) -> list[Row]:
+        return self._read(self._table.select().where(self._table.c.id.in_(ids)))
 
+    def due(self, time: float, queues: Collection[str] | None) -> list[Row]:
+        column = self._table.c
+        query = self._table.select().where(column.due_at <= time).order_by(column.due_at).limit(BATCH_ROWS_MAX)
+        return self._read(query if queues is None else query.where(column.queue.in_(queues)))
 
-class _AsyncSweep:
-    """The `Table` of an async engine for a worker's thread. A connection belongs to the event loop that opened it."""
+    def replace(self, row: Row, send: Callable[[], list[Row]]) -> None:
+        table, dialect = self._table, self._engine.dialect
+        same = sa.and_(table.c.id == row.id, table.c.due_at == row.due_at)
+        with self._engine.connect() as connection:
+            if connection._is_autocommit_isolation():
+                level: Any = 'SERIALIZABLE' if dialect.name == 'sqlite' else 'READ COMMITTED'
+                connection.execution_options(isolation_level=level)
+            lock = sa.select(table.c.id).where(same).with_for_update(skip_locked=True)
+            # After a read, SQLite would not wait for its lock.
+            if dialect.name != 'sqlite' and not connection.execute(lock).first():
+                return
+            if connection.execute(table.delete().where(same)).rowcount:
+                for each in await_only(asyncio.to_thread(send)) if dialect.is_async else send():
+                    connection.execute(table.insert(), vars(each))
+                connection.commit()
 
-    def __init__(self, engine: sa.Engine, table: sa.Table) -> None:
-        self._engine, self._table = engine, table
-        self._lock = threading.Lock()
+    def apart(self, work: Callable[[Table], _Result]) -> _Result:
+        """An async connection belongs to the event loop that opened it, so this call gets a pool of its own."""
+        if not (engine := self._engine).dialect.is_async:
+            return work(self)
+        options = engine.get_execution_options()
+        own = sa.Engine(engine.pool.recreate(), engine.dialect, engine.url, execution_options=options)
 
-    def relay(self, queue: str, ids: Sequence[str] | None, send: Send) -> Sent:
-        with self._lock:
-            return asyncio.run(self._relay(queue, ids, send))
+        def work_and_close() -> _Result:
+            try:
+                return work(_Rows(own, self._table))
+            finally:
+                own.dispose()
 
-    async def _relay(self, queue: str, ids: Sequence[str] | None, send: Send) -> Sent:
-        try:
-            sent: Sent = await greenlet_spawn(_Rows(self._own, self._table).relay, queue, ids, send)
-            return sent
-        finally:
-            await greenlet_spawn(self._own.dispose)
+        result: _Result = asyncio.run(greenlet_spawn(work_and_close))
+        return result
 
-    @functools.cached_property
-    def _own(self) -> sa.Engine:
-        """The application's engine with a pool of its own."""
-        options = self._engine.get_execution_options()
-        return sa.Engine(
-            self._engine.pool.recreate(), self._engine.dialect, self._engine.url, execution_options=options
-        )
+    def _read(self, query: sa.Select[Any]) -> list[Row]:
+        with self._engine.connect() as connection:
+            return [Row(**each) for each in connection.execute(query).mappings()]

@@ -182,7 +182,8 @@ class AsyncProducerTest(unittest.IsolatedAsyncioTestCase):
     def test_it_has_the_calls_of_the_blocking_producer(self):
         def calls_of(kind):
             names = [name for name in dir(kind) if name[0] != '_' and name not in ('task', 'work')]
-            return {name: inspect.signature(getattr(kind, name)).parameters for name in names}
+            calls = {name: each for name in names if callable(each := getattr(kind, name))}
+            return {name: inspect.signature(each).parameters for name, each in calls.items()}
 
         self.assertEqual(inspect.signature(gomq.connect_async).parameters, inspect.signature(gomq.connect).parameters)
         for kind in (gomq.Client, gomq.Queue, gomq.JobHandle, gomq.FoundJob):

@@ -85,3 +85,12 @@ test.for([
   const counts = () => get<{ done: number }>(`${broker.httpUrl}/v1/jobs/counts?queue=default`)
   await expect.poll(async () => (await counts()).done).toBeGreaterThan(0)
 })
+
+test.for(['django', 'sqlalchemy'] as const)('the outbox of %s passes its cases', async (python, { skip }) => {
+  skip(missing(python) !== undefined, missing(python))
+  await using broker = await BrokerProcess.start()
+  const env = { PYTHONPATH: PYTHON_PACKAGE, GOMQ_URL: broker.httpUrl, FOLDER: temporaryDirectory() }
+  const cases = startProgram(pathOf(python)!, ['-B', '-m', 'unittest', `${python}_cases`], { cwd: SHOPS, env })
+  expect(await cases.exitCode, cases.stderr).toBe(0)
+  expect(cases.stderr).toMatch(/^Ran [1-9]/m)
+})

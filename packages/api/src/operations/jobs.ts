@@ -2,14 +2,7 @@ import { JOB_AFTER_MAX, JOB_WAIT_MS_MAX } from '@gomq/protocol'
 import { digits, flag, required } from '../field.js'
 import type { Operation } from '../operation.js'
 import { queueName } from '../parts/group-fields.js'
-import {
-  CHOICE_FIELDS,
-  type FlowChoice,
-  type JobChoice,
-  jobId,
-  VALUE_LENGTH,
-  WITH_CHILDREN,
-} from '../parts/job-choice.js'
+import { CHOICE_FIELDS, type FlowChoice, type JobChoice, VALUE_LENGTH, WITH_CHILDREN } from '../parts/job-choice.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import {
   type AnyJob,
@@ -19,8 +12,10 @@ import {
   NEW_JOBS,
   type NewQueueJob,
   OWN_CHILDREN,
+  OWN_ID,
   QUEUE_SETTINGS,
   type WithChildren,
+  type WithId,
   type WithQueueSettings,
 } from '../parts/new-job.js'
 import { type Planned, planned } from '../parts/planned.js'
@@ -36,9 +31,7 @@ export interface AddedJob {
 }
 
 /** What only a single job has. */
-interface SingleJob<Child> extends WithQueueSettings, WithChildren<Child> {
-  readonly id?: string | undefined
-}
+interface SingleJob<Child> extends WithQueueSettings, WithChildren<Child>, WithId {}
 
 export const addJob: Operation<
   AnyJob & SingleJob<Omit<NewQueueJob, 'followUpOf'>>,
@@ -53,9 +46,7 @@ export const addJob: Operation<
   input: {
     ...NEW_JOB_FIELDS,
     settings: QUEUE_SETTINGS,
-    id: jobId(
-      "The job's id: 24 random hexadecimal digits in lower case. While the broker keeps a job with this id, no second one is added. By default the broker chooses it.",
-    ),
+    id: OWN_ID,
     children: OWN_CHILDREN,
   },
   example: '{"queue": ..., "body": ...}',
@@ -77,7 +68,7 @@ export interface NewJobs<Job = Omit<NewQueueJob, 'queue'>> extends WithQueueSett
   readonly jobs: readonly Job[]
 }
 
-export const addJobs: Operation<NewJobs, { readonly jobs: readonly AddedJob[] }, NewJobs<CheckedJob>> = {
+export const addJobs: Operation<NewJobs, { readonly jobs: readonly AddedJob[] }, NewJobs<CheckedJob & WithId>> = {
   method: 'POST',
   path: '/v1/jobs/add-all',
   jobValuesIn: 'request',

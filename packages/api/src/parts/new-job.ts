@@ -199,10 +199,20 @@ function newJobs<Job>(fields: Fields<Job>, countMin: number, purpose: string, ad
   }
 }
 
+/** A new job whose id the client may choose. */
+export interface WithId {
+  readonly id?: string | undefined
+}
+
+/** The field of {@link WithId}. */
+export const OWN_ID: Field<string> = jobId(
+  "The job's id: 24 random hexadecimal digits in lower case. While the broker keeps a job with this id, no second one is added. By default the broker chooses it.",
+)
+
 /** The jobs of one queue. */
-export const NEW_JOBS: Field<readonly Omit<CheckedJob, 'queue' | 'group' | 'topic'>[]> = newJobs<
-  Omit<CheckedJob, 'queue' | 'group' | 'topic'>
->(JOB_FIELDS, 1, '', 'send more in several requests')
+export const NEW_JOBS: Field<readonly (Omit<CheckedJob, 'queue' | 'group' | 'topic'> & WithId)[]> = newJobs<
+  Omit<CheckedJob, 'queue' | 'group' | 'topic'> & WithId
+>({ ...JOB_FIELDS, id: OWN_ID }, 1, '', 'send more in several requests')
 
 const { followUpOf: _followUpOf, ...CHILD_FIELDS } = JOB_FIELDS
 
@@ -234,7 +244,7 @@ export const OWN_CHILDREN: Field<readonly (CheckedChild & WithQueueSettings)[]> 
 )
 
 /** A child of a call. */
-export type CalledChild = CheckedChild & WithQueueSettings & { readonly id?: string | undefined }
+export type CalledChild = CheckedChild & WithQueueSettings & WithId
 
 /** The fields of {@link CalledChild}. */
 export const CALLED_FIELDS: Fields<CalledChild> = {

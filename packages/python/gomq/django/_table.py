@@ -2,74 +2,83 @@
 
 from __future__ import annotations
 
-import contextlib
-import time
-from collections.abc import Sequence
-from typing import Any
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+from typing import Any, TypeVar
 
 from django.apps import apps
 from django.db import connections, router, transaction
 
-from .._outbox import BATCH_ROWS_MAX, TABLE_NAME, Row, Send, Sent
+from .._outbox import BATCH_ROWS_MAX, TABLE_NAME, Row
+
+_Answer = TypeVar('_Answer')
 
 # The aliases and names of the databases that have the table. A test runner changes the name.
 _migrated: set[tuple[str, str]] = set()
+# The aliases of those in which this process has inserted a row.
+_written: set[str] = set()
 
 
+@dataclass(frozen=True)
 class Table:
-    """See `gomq._outbox.Table`. A project that has not run the migration has none, and nothing to relay."""
+    """See `gomq._outbox.Table`. A project that has not run the migration has none, and so no rows."""
 
-    def __init__(self, alias: str) -> None:
-        self._alias = alias
+    alias: str
 
     def exists(self) -> bool:
         """Asks without a query that could fail, since that would end the caller's transaction."""
-        connection = connections[self._alias]
-        if (key := (self._alias, str(connection.settings_dict['NAME']))) in _migrated:
+        settings = connections[self.alias].settings_dict
+        if (key := (self.alias, str(settings['NAME']))) in _migrated:
             return True
-        is_dummy = connection.settings_dict['ENGINE'] == 'django.db.backends.dummy'
-        if is_dummy or not apps.is_installed('gomq.django') or not router.allow_migrate_model(self._alias, _model()):
+        # A replica has the rows of its primary, and must leave them to that.
+        if settings['ENGINE'] == 'django.db.backends.dummy' or settings.get('TEST', {}).get('MIRROR'):
             return False
-        if TABLE_NAME in connection.introspection.table_names():
+        if not apps.is_installed('gomq.django') or not router.allow_migrate_model(self.alias, _model()):
+            return False
+        if TABLE_NAME in connections[self.alias].introspection.table_names():
             _migrated.add(key)
         return key in _migrated
 
     def insert(self, row: Row) -> None:
         self._rows().create(**vars(row))
+        _written.add(self.alias)
 
-    def find(self, id: str) -> Row | None:
-        return next(iter(_read(self._rows().filter(id=id))), None) if self.exists() else None
+    def find(self, ids: Collection[str]) -> list[Row]:
+        return _read(self._rows().filter(id__in=ids)) if self.exists() else []
 
-    def relay(self, queue: str, ids: Sequence[str] | None, send: Send) -> Sent:
+    def due(self, time: float, queues: Collection[str] | None) -> list[Row]:
         if not self.exists():
-            return Sent()
-        rows = self._rows()
-        chosen = (rows.filter(due_at__lte=time.time()) if ids is None else rows.filter(id__in=ids)).filter(queue=queue)
-        with contextlib.ExitStack() as stack:
-            # In SQLite, a transaction would hold up all writers while the broker answers.
-            features = connections[self._alias].features
-            if features.has_select_for_update_skip_locked and features.supports_select_for_update_with_limit:
-                stack.enter_context(transaction.atomic(self._alias))
-                chosen = chosen.select_for_update(skip_locked=True)
-            sent = send(_read(chosen.order_by('due_at')[:BATCH_ROWS_MAX]))
-            if sent.stored:
-                rows.filter(id__in=sent.stored).delete()
-            for row in sent.refused:
-                rows.filter(id=row.id).update(due_at=row.due_at, refusal=row.refusal)
-        return sent
+            return []
+        rows = self._rows() if queues is None else self._rows().filter(queue__in=queues)
+        return _read(rows.filter(due_at__lte=time).order_by('due_at')[:BATCH_ROWS_MAX])
+
+    def replace(self, row: Row, send: Callable[[], list[Row]]) -> None:
+        same = self._rows().filter(id=row.id, due_at=row.due_at)
+        can_skip = connections[self.alias].features.has_select_for_update_skip_locked
+        with transaction.atomic(self.alias):
+            if can_skip and not same.select_for_update(skip_locked=True).values_list('id'):
+                return
+            # `delete` would read first if the project has a receiver, and SQLite then does not wait for its lock.
+            if same._raw_delete(self.alias):
+                self._rows().bulk_create([_model()(**vars(each)) for each in send()])
+
+    def apart(self, work: Callable[[Table], _Answer]) -> _Answer:
+        was_open = connections[self.alias].connection is not None
+        try:
+            return work(self)
+        finally:
+            if not was_open:
+                connections[self.alias].close()
 
     def _rows(self) -> Any:
-        return _model().objects.using(self._alias)
+        return _model().objects.using(self.alias)
 
 
-class SweptTable(Table):
-    """For a worker's thread, in which no request closes a broken connection."""
-
-    def relay(self, queue: str, ids: Sequence[str] | None, send: Send) -> Sent:
-        try:
-            return super().relay(queue, ids, send)
-        finally:
-            connections[self._alias].close_if_unusable_or_obsolete()
+def tables_in_use() -> list[Table]:
+    """The project's main table, and those that this process has used. Any other database may be unrelated, and down."""
+    if not apps.is_installed('gomq.django'):
+        return []
+    return [Table(alias) for alias in {router.db_for_write(_model()), *_written.copy()}]
 
 
 def _model() -> Any:

@@ -6,7 +6,7 @@ import dataclasses
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
-from .._options import JobOptions, ScheduleTimes, TaskOptions, fields_of, job_options_in
+from .._options import JobOptions, NewJob, ScheduleTimes, TaskOptions, fields_of, job_options_in
 from ._framework import base
 
 if TYPE_CHECKING:
@@ -29,6 +29,10 @@ class Task(base.Task):  # type: ignore[name-defined]
         own = {name: options.pop(name) for name in _DJANGO_OPTIONS if name in options}
         fields_of(dict.fromkeys(options), JobOptions.__annotations__)
         return job_options(**options)(cast(Task, super().using(**own)))
+
+    def prepare(self, /, *args: Any, **kwargs: Any) -> NewJob:
+        """Describes a call for `after`, `gomq.Job.call` or `gomq.Queue.add_all`. It stores nothing."""
+        return cast(NewJob, self.get_backend().prepare(self, args, kwargs))
 
     def schedule(self, name: str, when: ScheduleTimes, /, *args: Any, **kwargs: Any) -> None:
         """Creates or replaces a schedule that calls the task with these arguments. See `gomq.Queue.schedule`."""

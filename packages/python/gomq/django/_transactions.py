@@ -1,56 +1,101 @@
-"""Ties a new job to the open transactions of its thread."""
+"""Ties new jobs to the open transactions of their thread."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections import deque
+from collections.abc import Callable, Mapping
 from typing import Any
 
+from asgiref.sync import AsyncToSync, sync_to_async
 from django.db import connections
 
-from .._handle import deadline_in
-from .._options import NewJob
-from .._outbox import new_row, send_committed
-from .._producer import Producer
-from .._transport import warn_once
+from .._handle import JobHandle, deadline_in
+from .._outbox import follow_duplicates, jobs_in, path_of
+from .._pending import Pending
+from .._relay import send_committed
+from .._transport import Transport, is_busy, warn_once
+from .._values import encode
 from ._table import Table
+from ._test_case import is_in_test_case, on_release
+
+# The latest jobs without a row that were duplicates, each with the id of the earlier job. A parent may name them.
+_duplicates: deque[tuple[str, str]] = deque(maxlen=10_000)
 
 
-def add_on_commit(queue: Producer, job: NewJob, then: Callable[[], None] = lambda: None) -> str | None:
-    """Returns the id of the job that the commit will add, and calls `then` after it. None if no transaction is open."""
+def add_on_commit(
+    transport: Transport, timeout: float, request: Mapping[str, Any], then: Callable[[], None] = lambda: None
+) -> list[JobHandle] | None:
+    """Returns the jobs that the commit will add, and calls `then` after it. None if no transaction is open."""
     if not (waiting := _in_transaction()):
         return None
-    row, table = new_row(queue, job), Table(waiting[0].alias)
+    pending, table = Pending(transport, timeout, request), Table(waiting[0].alias)
     # No row can commit with two databases at once, and the jobs of a test must never reach a worker.
-    may_have_row = len(waiting) == 1 and queue._transport.stand_in() is None
+    may_have_row = len(waiting) == 1 and transport.stand_in() is None
     if has_row := may_have_row and table.exists():
-        table.insert(row)
+        table.insert(pending.row)
     elif may_have_row:
         warn_once(
             f'the database {waiting[0].alias!r} has no outbox, so a commit can lose its jobs; '
             "add 'gomq.django' to INSTALLED_APPS, and run manage.py migrate"
         )
 
-    def handle_commit() -> None:
-        waiting.pop()
-        if waiting:
-            return
+    def send() -> None:
         if has_row:
-            send_committed(table, queue, [row.id])
+            send_committed(table, pending)
         else:
-            queue._handle_of(queue._enqueue('jobs', json.loads(row.request), deadline_in(queue._timeout)))
+            _send_without_row(pending, timeout)
         then()
 
+    _after_all(waiting, lambda connection, callback: connection.on_commit(callback), send)
+    return pending.handles
+
+
+class Transactions:
+    """The `gomq._outbox.Framework` for `@queue.task` and prepared tasks."""
+
+    def add(self, transport: Transport, timeout: float, request: Mapping[str, Any], /) -> list[JobHandle] | None:
+        if not any(map(is_in_test_case, waiting := _in_transaction())):
+            return add_on_commit(transport, timeout, request)
+        pending = Pending(transport, timeout, request)
+        _after_all(waiting, on_release, lambda: _send_without_row(pending, timeout))
+        return pending.handles
+
+    async def add_async(
+        self, transport: Transport, timeout: float, request: Mapping[str, Any], /
+    ) -> list[JobHandle] | None:
+        """A coroutine is inside a transaction only while the thread of that waits for it, in `async_to_sync`."""
+        caller = getattr(AsyncToSync.executors, 'current', None)
+        if caller is None or caller._broken:
+            return None
+        handles: list[JobHandle] | None = await sync_to_async(self.add)(transport, timeout, request)
+        return handles
+
+
+def _after_all(
+    waiting: list[Any], register: Callable[[Any, Callable[[], None]], None], then: Callable[[], None]
+) -> None:
+    left = list(waiting)
+
+    def handle_end() -> None:
+        left.pop()
+        if not left:
+            then()
+
     for connection in waiting:
-        connection.on_commit(handle_commit)
-    return row.id
+        register(connection, handle_end)
 
 
-def add_task_on_commit(queue: Producer, job: NewJob) -> str | None:
-    """For `@queue.task`. A `TestCase` never commits, so its jobs do not wait."""
-    # Django 3.2 has no such list.
-    blocks = [block for each in _in_transaction() for block in getattr(each, 'atomic_blocks', ())]
-    return None if any(getattr(block, '_from_testcase', False) for block in blocks) else add_on_commit(queue, job)
+def _send_without_row(pending: Pending, timeout: float) -> None:
+    request = json.loads(pending.row.request)
+    follow_duplicates(request, dict(_duplicates.copy()))
+    answer = pending.transport.request(
+        'POST', path_of(request), encode(request), is_change=True, deadline=deadline_in(timeout), may_pass=is_busy
+    )
+    pending.handle_stored(added := jobs_in(answer))
+    warn_once(added[0].get('warning'))
+    pairs = zip(jobs_in(request), added, strict=True)
+    _duplicates.extend([(job['id'], each['id']) for job, each in pairs if each['isDuplicate']])
 
 
 def _in_transaction() -> list[Any]:

@@ -4,8 +4,8 @@ from django.apps import AppConfig
 from django.db import connections
 
 from .._outbox import frameworks, tables
-from ._table import SweptTable
-from ._transactions import add_task_on_commit
+from ._table import Table
+from ._transactions import Transactions
 
 
 class GomqConfig(AppConfig):
@@ -14,6 +14,6 @@ class GomqConfig(AppConfig):
 
     def ready(self) -> None:
         # A test that changes INSTALLED_APPS calls this again.
-        if add_task_on_commit not in frameworks:
-            frameworks.append(add_task_on_commit)
-            tables.extend(map(SweptTable, connections))
+        if not any(isinstance(each, Transactions) for each in frameworks):
+            frameworks.append(Transactions())
+            tables.extend(map(Table, connections))

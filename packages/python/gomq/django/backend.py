@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import bisect
+import contextlib
 import dataclasses
 import json
 import re
@@ -11,12 +12,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from django.core import checks
-from django.db import connections
 
 from .._client import Client, connect
-from .._errors import GomqError
+from .._errors import GomqError, UnavailableError
 from .._handle import deadline_in
-from .._options import ScheduleTimes, job_options_in
+from .._options import NewJob, ScheduleTimes, job_options_in
+from .._outbox import jobs_in, rows_of
 from .._task import Queue, other_tasks
 from .._values import value_in
 from ._call import Call, new_result, time_of, update
@@ -24,7 +25,7 @@ from ._declared import declared_task
 from ._framework import BaseTaskBackend, TaskResultDoesNotExist, normalize_json, signals, task_backends
 from ._handler import handlers_of
 from ._progress import apply_progress
-from ._table import Table
+from ._table import tables_in_use
 from ._task import Task, check_options, job_options
 from ._transactions import add_on_commit
 
@@ -63,25 +64,26 @@ class TaskBackend(BaseTaskBackend):
 
     def enqueue(self, task: Any, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
         """Inside a transaction, the job exists exactly if that commits. Until then `enqueued_at` is None."""
-        call, options = self._call_of(task, args, kwargs), job_options_in(self._options_of(task))
-        call = dataclasses.replace(call, enqueued_at=time.time_ns() // 1_000_000 / 1000)
-        if task.run_after is not None:
-            call = dataclasses.replace(call, run_after=task.run_after.timestamp())
-            options['deliver_at'] = task.run_after.astimezone()
-        queue = self._queue(task.queue_name)
-        job = queue.prepare(_payload_of(call), **options)
-        result = new_result(task, self.alias, dataclasses.replace(call, enqueued_at=None))
+        call, job = self._prepare(task, args, kwargs)
+        queue, result = (
+            self._queue(job.queue),
+            new_result(task, self.alias, dataclasses.replace(call, enqueued_at=None)),
+        )
 
         def announce() -> None:
-            update(result, enqueued_at=time_of(call.enqueued_at))
+            update(result, id=handles[0].id, enqueued_at=time_of(call.enqueued_at))
             signals.task_enqueued.send_robust(type(self), task_result=result)
 
-        if id := add_on_commit(queue, job, announce):
-            update(result, id=id)
+        if handles := add_on_commit(queue._transport, queue._timeout, queue._request_of(job), announce) or []:
+            update(result, id=handles[0].id)
         else:
-            update(result, id=queue._add(job, deadline_in(queue._timeout)).id)
+            handles = [queue._add(job, deadline_in(queue._timeout))]
             announce()
         return result
+
+    def prepare(self, task: Any, args: Sequence[Any], kwargs: Mapping[str, Any]) -> NewJob:
+        """See `Task.prepare`."""
+        return self._prepare(task, args, kwargs)[1]
 
     def schedule(
         self, task: Any, name: str, when: ScheduleTimes, args: Sequence[Any], kwargs: Mapping[str, Any]
@@ -93,9 +95,7 @@ class TaskBackend(BaseTaskBackend):
 
     def get_result(self, result_id: str) -> Any:
         """Finds a result while it is in the outbox, and then for as long as its queue keeps the job."""
-        id = str(result_id)
-        # A row may reach the broker, and be deleted, between the first two looks.
-        if _JOB_ID.fullmatch(id) and (job := self._job(id) or _job_in_outbox(id) or self._job(id)):
+        if _JOB_ID.fullmatch(id := str(result_id)) and (job := self._find(id)):
             call, task = Call.of(value_in(job)), declared_task(job['kind'] or '')
             if job['queue'] in self.queues and call and task:
                 result = dataclasses.replace(call, id=None).result(task, self.alias, job['queue'], id)
@@ -124,6 +124,14 @@ class TaskBackend(BaseTaskBackend):
             self._priorities()
         except (TypeError, ValueError, OSError) as error:
             yield checks.Error(f'The OPTIONS of {setting} are not valid: {error}.', id='gomq.E002')
+
+    def _prepare(self, task: Any, args: Sequence[Any], kwargs: Mapping[str, Any]) -> tuple[Call, NewJob]:
+        call, options = self._call_of(task, args, kwargs), job_options_in(self._options_of(task))
+        call = dataclasses.replace(call, enqueued_at=time.time_ns() // 1_000_000 / 1000)
+        if task.run_after is not None:
+            call = dataclasses.replace(call, run_after=task.run_after.timestamp())
+            options['deliver_at'] = task.run_after.astimezone()
+        return call, self._queue(task.queue_name).prepare(_payload_of(call), **options)._of_task()
 
     def _call_of(self, task: Any, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Call:
         self.validate_task(task)
@@ -156,10 +164,27 @@ class TaskBackend(BaseTaskBackend):
             _clients[key] = connect(**arguments)
         return _clients[key]
 
-    def _job(self, id: str) -> Any:
+    def _find(self, id: str) -> Any:
+        """The job in the form of an answer of `GET /v1/jobs`, or None."""
+        # One try, so that an outage does not hold up the look at the outbox.
+        with contextlib.suppress(UnavailableError):
+            if job := self._job(id, 0):
+                return job
+        # The jobs of a test have no rows.
+        tables = [] if self._client()._transport.stand_in() else tables_in_use()
+        row = next((rows[id] for table in tables if (rows := rows_of(table, [id]))), None)
+        if row and row.request:
+            request = json.loads(row.request)
+            unsent = {'queue': row.queue, 'kind': None, 'state': 'queued', 'attempt': 0, 'result': None, 'code': None}
+            return next(({**unsent, **job, 'value': job['body']} for job in jobs_in(request) if job['id'] == id), None)
+        # A row may have reached the broker, and be deleted, between the first two looks.
+        return self._job((row and row.duplicate_of) or id)
+
+    def _job(self, id: str, seconds: float | None = None) -> Any:
         client, query = self._client(), {'id': id, 'exactIntegers': 'true'}
+        deadline = deadline_in(client._timeout if seconds is None else seconds)
         try:
-            return client._transport.request('GET', 'jobs', query, deadline=deadline_in(client._timeout))
+            return client._transport.request('GET', 'jobs', query, deadline=deadline)
         except GomqError as error:
             if error.code != 'NO_SUCH_JOB':
                 raise
@@ -179,12 +204,3 @@ other_tasks.append(served_queues)
 
 def _payload_of(call: Call) -> dict[str, Any]:
     return {name: value for name, value in vars(call).items() if value is not None}
-
-
-def _job_in_outbox(id: str) -> Any:
-    """A row in the form of an answer of `GET /v1/jobs`."""
-    for alias in connections:
-        if row := Table(alias).find(id):
-            request = json.loads(row.request)
-            return {**request, 'value': request['body'], 'state': 'queued', 'attempt': 0, 'result': None, 'code': None}
-    return None

@@ -15,7 +15,8 @@ class OutboxRow(models.Model):
     request = models.TextField()
     due_at = models.FloatField()
     refusal = models.TextField(blank=True)
+    duplicate_of = models.CharField(max_length=24, blank=True)
 
     class Meta:
         db_table = TABLE_NAME
-        indexes: ClassVar[list[Any]] = [models.Index(fields=['queue', 'due_at'], name='gomq_outbox_due')]
+        indexes: ClassVar[list[Any]] = [models.Index(fields=['due_at'], name='gomq_outbox_due')]

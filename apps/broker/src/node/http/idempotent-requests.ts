@@ -98,7 +98,8 @@ export class RepeatedRequests {
     if (header === undefined) return handle()
     const isChange = hasChangeKey(route)
     if (!isChange && !route.storesAnswer?.(request)) return handle()
-    const named = `${requesterOf(request).user ?? ''}\0${CHANGE_KEY.parse(header, 'Idempotency-Key')}`
+    const user = namesItsJobs(route, request) ? '' : (requesterOf(request).user ?? '')
+    const named = `${user}\0${CHANGE_KEY.parse(header, 'Idempotency-Key')}`
     const content = JSON.stringify([request.method, request.url, request.body], bigintAsText)
     const hash = createHmac('sha256', named).update(content).digest('base64')
     // A script may send one key with different changes, so the content of a change is part of its key.
@@ -153,6 +154,18 @@ export class RepeatedRequests {
   #store(key: string, remembered: Remembered): Promise<void> {
     return this.#broker.command(({ answers }, nowMs) => answers.put(key, encoded(remembered), nowMs))
   }
+}
+
+/**
+ * Whether the request adds jobs whose ids the client has chosen. Any process may repeat such a request from an outbox,
+ * so its key holds for all users. A repeat still needs the permissions of the first request.
+ */
+function namesItsJobs({ method, paths }: Route, { body }: FastifyRequest): boolean {
+  const adds = [OPERATIONS.addJob, OPERATIONS.addJobs].some(
+    (each) => each.method === method && paths.includes(each.path),
+  )
+  const given = body as { id?: unknown; jobs?: ({ id?: unknown } | null)[] } | null | undefined
+  return adds && typeof (given?.id ?? given?.jobs?.[0]?.id) === 'string'
 }
 
 function encoded(remembered: Remembered): Uint8Array {

@@ -19,8 +19,6 @@ from django.db import transaction
 from django.test import override_settings
 
 import gomq
-from gomq._outbox import send_committed
-from gomq.django._table import Table
 from gomq.django.models import OutboxRow
 
 from . import extra, tasks, urls
@@ -266,8 +264,8 @@ class Transactions(TestCase):
             result = idle.using(tenant='twice').enqueue()
             row = OutboxRow.objects.get(id=result.id)
         row.save()
-        send_committed(Table('default'), backend._queue('idle'), [row.id])
-        self.assertFalse(OutboxRow.objects.filter(id=row.id).exists())
+        while OutboxRow.objects.filter(id=row.id).exists():
+            time.sleep(0.05)
         self.assertEqual([job.id for job in tasks.client.queue('idle').jobs(tenant='twice')], [row.id])
 
     def test_a_refused_row_is_set_aside_and_logged(self):
@@ -308,8 +306,9 @@ class Captures(TestCase):
     def test_a_queue_task_does_not_wait_for_the_transaction_of_a_test_case(self):
         block = transaction.atomic()
         block._from_testcase = True
-        with gomq.testing.capture() as captured, block, transaction.atomic():
-            tasks.own_task.enqueue()
+        with gomq.testing.capture() as captured, block:
+            with transaction.atomic():
+                tasks.own_task.enqueue()
             self.assertEqual(len(captured.jobs), 1)
 
     def test_plain_and_async_tasks_see_the_transaction_of_their_test(self):

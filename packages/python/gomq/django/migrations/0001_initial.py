@@ -13,10 +13,11 @@ class Migration(migrations.Migration):
                 ('request', models.TextField()),
                 ('due_at', models.FloatField()),
                 ('refusal', models.TextField(blank=True)),
+                ('duplicate_of', models.CharField(blank=True, max_length=24)),
             ],
             options={
                 'db_table': 'gomq_outbox',
-                'indexes': [models.Index(fields=['queue', 'due_at'], name='gomq_outbox_due')],
+                'indexes': [models.Index(fields=['due_at'], name='gomq_outbox_due')],
             },
         ),
     )

@@ -186,6 +186,23 @@ test('users do not share idempotency keys', async () => {
   expect([first.status, taken.status, again.json]).toEqual([200, 200, first.json])
 })
 
+test.each([
+  ['/v1/jobs', (id?: string) => ({ queue: 'q', body: 1, id })],
+  ['/v1/jobs/add-all', (id?: string) => ({ queue: 'q', jobs: [{ body: 1, id }] })],
+])('users who may publish share the key of a request to %s only if it has its own ids', async (path, bodyWith) => {
+  const broker = await brokerWithUsers()
+  const bob = await add(broker, { name: 'bob', publish: ['q'] })
+  const eve = await add(broker, { name: 'eve', publish: ['a'] })
+  const send = (as: Record<string, string>, id?: string) =>
+    call(broker, 'POST', path, bodyWith(id), { ...as, 'idempotency-key': 'row' })
+  const id = 'a'.repeat(24)
+  const first = await send(bob, id)
+  expect(first.json['jobs'] ?? [first.json]).toEqual([{ id, isDuplicate: false }])
+  expect((await send(ROOT, id)).json).toEqual(first.json)
+  expect((await send(eve, id)).status).toBe(403)
+  expect((await send(ROOT)).json).not.toEqual((await send(bob)).json)
+})
+
 test('a group belongs to the first user who takes from it', async () => {
   const broker = await brokerWithUsers()
   await call(broker, 'PUT', '/v1/groups', { name: 'g', filters: ['a'] }, ROOT)

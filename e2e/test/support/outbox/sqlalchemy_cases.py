@@ -1,0 +1,77 @@
+"""The outbox in SQLAlchemy, on SQLite in the folder FOLDER. The queues have no worker."""
+
+import asyncio
+import os
+import unittest
+
+import sqlalchemy as sa
+from outages import outage, settle, until, without_catching_up
+from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
+from sqlalchemy.orm import Session
+
+import gomq
+from gomq.sqlalchemy import Outbox
+
+PLACE = f':///{os.environ["FOLDER"]}/shop.db'
+engine, metadata = sa.create_engine(f'sqlite{PLACE}'), sa.MetaData()
+outbox = Outbox(engine, metadata)
+metadata.create_all(engine)
+client = gomq.connect()
+
+
+@client.queue('pages').task
+def page():
+    pass
+
+
+@client.queue('books').task
+def book():
+    pass
+
+
+def count_unsent():
+    with engine.connect() as connection:
+        return connection.scalar(sa.text("select count(*) from gomq_outbox where request <> ''"))
+
+
+class Cases(unittest.TestCase):
+    def setUp(self):
+        settle()
+
+    def test_a_commit_sends_a_chord_of_two_queues_in_its_order(self):
+        earlier = page.using(unique='u').enqueue()
+        with Session(engine) as session, session.begin():
+            children = [outbox.enqueue(session, each) for each in (page, page.using(unique='u'))]
+            parent = outbox.enqueue(session, book.using(after=[child.id for child in children]))
+        self.assertEqual((count_unsent(), children[1].id), (0, earlier.id))
+        self.assertEqual(parent.status().state, 'blocked')
+
+    def test_a_rollback_starts_no_sweep(self):
+        with without_catching_up() as catch_up, Session(engine) as session:
+            job = outbox.enqueue(session, page)
+        catch_up.assert_not_called()
+        with self.assertRaises(gomq.GomqError) as raised:
+            job.status()
+        self.assertEqual(raised.exception.code, 'NO_SUCH_JOB')
+
+    def test_an_engine_with_autocommit_loses_no_row(self):
+        own = Outbox(sa.create_engine(f'sqlite{PLACE}', isolation_level='AUTOCOMMIT'), metadata)
+        with outage():
+            with Session(engine) as session, session.begin():
+                job = own.enqueue(session, page)
+            self.assertEqual(count_unsent(), 1)
+        self.assertEqual(job.status().state, 'queued')
+
+    def test_an_async_handle_follows_its_row_through_an_outage(self):
+        async def place():
+            own = create_async_engine(f'sqlite+aiosqlite{PLACE}')
+            with outage():
+                async with AsyncSession(own) as session, session.begin():
+                    job = await Outbox(own, metadata).enqueue_async(session, page.using(dedupe_id='d'))
+            await own.dispose()
+            return await job.result(timeout=20), job.id, job.is_duplicate
+
+        earlier = page.using(dedupe_id='d').enqueue()
+        earlier.complete()
+        self.assertEqual(asyncio.run(place()), (None, earlier.id, True))
+        until(lambda: count_unsent() == 0)

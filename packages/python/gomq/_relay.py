@@ -1,0 +1,210 @@
+"""Sends the rows of an outbox: after their commit, and in sweeps.
+
+A row is gone only after the broker has stored its jobs. Its id is the idempotency key of its request, so sending it
+twice adds them once.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import random
+import threading
+import time
+import weakref
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from ._errors import GomqError, UnavailableError
+from ._outbox import (
+    BATCH_ROWS_MAX,
+    SWEEP_SECONDS,
+    TABLE_NAME,
+    Row,
+    Table,
+    children_of,
+    follow_duplicates,
+    job_id,
+    jobs_in,
+    path_of,
+    rows_of,
+    tables,
+    transports,
+)
+from ._pending import Pending
+from ._transport import Transport, is_busy, log
+from ._values import encode
+
+# How long a commit and a sweep wait for the broker. SQLite's writers wait meanwhile, by default for five seconds.
+_COMMIT_PATIENCE_SECONDS = 1
+_SWEEP_PATIENCE_SECONDS = 3
+# SQLite's writers try again each tenth of a second, so this pause between two batches lets them in.
+_PAUSE_SECONDS = 0.15
+# The cause of a refusal may pass: a full broker, or a sender without the permission.
+_SET_ASIDE_SECONDS_MAX = 60
+# As long as the broker remembers an idempotency key.
+_NOTE_SECONDS = 24 * 60 * 60
+
+# After a broker has not answered, commits do not wait for it until then.
+_resting_until: weakref.WeakKeyDictionary[Transport, float] = weakref.WeakKeyDictionary()
+_next_looks: dict[Table, float] = {}
+_timers: dict[Table, threading.Timer] = {}
+_failing: set[Table] = set()
+
+
+def send_committed(table: Table, pending: Pending) -> None:
+    """Tries once to send a row whose transaction has ended. It raises nothing, because a sweep sends what is left."""
+    added, has_rows_left = None, True
+    try:
+        if time.monotonic() >= _resting_until.get(pending.transport, 0):
+            added = _relay(table, pending.transport, pending.row, _COMMIT_PATIENCE_SECONDS)
+            has_rows_left = bool(not added and table.find([pending.row.id])) or _has_old_rows(table)
+    except UnavailableError:
+        _resting_until[pending.transport] = time.monotonic() + SWEEP_SECONDS
+    except Exception as error:
+        log.warning('the job %s is left in %s for now: %s', pending.row.id, TABLE_NAME, error)
+    if added:
+        pending.handle_stored(added)
+    else:
+        pending.handle_left(table)
+    if has_rows_left and pending.transport.stand_in() is None:
+        _catch_up_later(table)
+
+
+@contextlib.contextmanager
+def sweeping(served: Mapping[str, Transport]) -> Iterator[None]:
+    """Within the block, sends all due rows. Those of a queue that this process does not know go to the first cluster.
+
+    A database that hangs holds up only its own thread.
+    """
+    ended, first = threading.Event(), next(iter(served.values()))
+
+    def sweep_until_ended(table: Table) -> None:
+        while not ended.is_set():
+            has_more = _sweep(table, None, lambda queue: served.get(queue) or transports.get(queue, first))
+            ended.wait(_PAUSE_SECONDS if has_more else SWEEP_SECONDS)
+
+    for table in tables:
+        threading.Thread(target=sweep_until_ended, args=(table,), name='gomq outbox', daemon=True).start()
+    try:
+        yield
+    finally:
+        ended.set()
+
+
+def _has_old_rows(table: Table) -> bool:
+    """A process that has died may have left rows, and no worker may have this table. Few commits look for them."""
+    if time.monotonic() < _next_looks.get(table, 0):
+        return False
+    _next_looks[table] = time.monotonic() + SWEEP_SECONDS
+    return bool(table.due(time.time(), _known_queues()))
+
+
+def _catch_up_later(table: Table) -> None:
+    """A producer sweeps too, but only while the table has rows of its queues."""
+    # A fork has ended the thread.
+    if not ((timer := _timers.get(table)) and timer.is_alive()):
+        timer = _timers[table] = threading.Timer(SWEEP_SECONDS, _catch_up, [table])
+        timer.name, timer.daemon = 'gomq outbox', True
+        # The program is ending, or the system has no more threads.
+        with contextlib.suppress(RuntimeError):
+            timer.start()
+
+
+def _catch_up(table: Table) -> None:
+    while _sweep(table, _known_queues(), transports.__getitem__):
+        time.sleep(_PAUSE_SECONDS)
+    # Before the last look, so that a row that comes after it starts a new timer.
+    _timers.pop(table, None)
+    with contextlib.suppress(Exception):
+        if not table.apart(lambda own: own.due(time.time() + _SET_ASIDE_SECONDS_MAX, _known_queues())):
+            return
+    _catch_up_later(table)
+
+
+def _known_queues() -> list[str]:
+    """Without those of a test, whose stand-in must not get the rows of others."""
+    return [queue for queue, transport in transports.copy().items() if transport.stand_in() is None]
+
+
+def _sweep(table: Table, queues: Collection[str] | None, transport_of: Callable[[str], Transport]) -> bool:
+    """Sends a batch of due rows. Returns whether the next batch should follow soon."""
+
+    def send_batch(own: Table) -> bool:
+        rows = own.due(time.time(), queues)
+        away: set[Transport] = set()
+        for row in rows:
+            if not row.request:
+                own.replace(row, list)
+            elif (transport := transport_of(row.queue)) not in away:
+                try:
+                    _check_return(transport, row)
+                    _relay(own, transport, row, _SWEEP_PATIENCE_SECONDS)
+                except UnavailableError:
+                    away.add(transport)
+        return len(rows) == BATCH_ROWS_MAX and not away
+
+    try:
+        has_more = table.apart(send_batch)
+    except Exception as error:
+        if table not in _failing:
+            log.warning('the table %s cannot be swept: %s; trying again', TABLE_NAME, error)
+        _failing.add(table)
+        return False
+    _failing.discard(table)
+    return has_more
+
+
+def _check_return(transport: Transport, row: Row) -> None:
+    """Raises UnavailableError if the broker is still away, so that an outage holds no lock of the database."""
+    try:
+        if transport.is_failing:
+            transport.request('GET', 'jobs', {'id': row.id}, patience=_SWEEP_PATIENCE_SECONDS, gives_up=lambda: True)
+    except UnavailableError:
+        raise
+    except GomqError:
+        pass
+
+
+def _relay(table: Table, transport: Transport, row: Row, patience: float) -> Sequence[Mapping[str, Any]]:
+    """Returns the broker's answer for each job; none unless this call has stored them. Raises UnavailableError."""
+    try:
+        request = json.loads(row.request)
+    except ValueError as error:
+        refused = _set_aside(row, error)
+        table.replace(row, lambda: [refused])
+        return []
+    children = rows_of(table, children_of(request))
+    follow_duplicates(request, {id: child.duplicate_of for id, child in children.items()})
+    added: list[Mapping[str, Any]] = []
+
+    def send() -> list[Row]:
+        if any(child.request and not child.refusal for child in children.values()):
+            return [replace(row, due_at=time.time() + SWEEP_SECONDS)]
+        try:
+            answer = transport.request(
+                'POST', path_of(request), encode(request), key=row.id, patience=patience, gives_up=lambda: True
+            )
+        except GomqError as error:
+            if isinstance(error, UnavailableError) or is_busy(error):
+                raise UnavailableError(error.message, 'UNAVAILABLE') from error
+            return [_set_aside(row, error)]
+        added.extend(jobs_in(answer))
+        if 'warning' in added[0]:
+            log.warning('%s', added[0]['warning'])
+        return [
+            Row(id, row.queue, '', time.time() + _NOTE_SECONDS, duplicate_of=each['id'])
+            for index, each in enumerate(added)
+            if each['id'] != (id := job_id(row.id, index))
+        ]
+
+    table.replace(row, send)
+    return added
+
+
+def _set_aside(row: Row, error: Exception) -> Row:
+    if not row.refusal:
+        log.error('the job %s of the queue %s is set aside in %s: %s', row.id, row.queue, TABLE_NAME, error)
+    # After a fixed time, the same process would always be the first to try.
+    return replace(row, due_at=time.time() + _SET_ASIDE_SECONDS_MAX * random.uniform(0.6, 1), refusal=str(error))
