@@ -7,6 +7,7 @@ import os
 import shutil
 import time
 import unittest
+from unittest import mock
 
 import django
 import django.test
@@ -114,6 +115,19 @@ class LeftRows(Case):
         self.assertEqual((queue.remove(states=['queued']), rows.count()), (1, 1))
         sweep()
         self.assertEqual((ids(), rows.count()), ([], 0))
+
+    def test_a_row_that_is_gone_is_not_sent(self):
+        with transaction.atomic():
+            rows.filter(id=mail.enqueue().id).delete()
+        self.assertEqual(ids(), [])
+
+    def test_a_sweep_locks_no_row_during_an_outage(self):
+        with without_catching_up(), outage():
+            with transaction.atomic():
+                mail.enqueue()
+            with mock.patch.object(Table, 'replace') as replace:
+                sweep()
+        replace.assert_not_called()
 
     def test_a_damaged_row_holds_up_no_other(self):
         rows.create(id='0' * 24, queue='default', request='{', due_at=0)
