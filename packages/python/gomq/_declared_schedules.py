@@ -4,8 +4,9 @@ Workers of two deployments run side by side for a while, and neither knows which
 declare a schedule _confirm_ it once a round, by raising its `version`. A schedule is _abandoned_ when a worker has seen
 one version for several rounds, and only then does the worker remove it. No clocks are compared.
 
-A changed declaration replaces the stored one at once, and notes which one that was. A worker with the replaced
-declaration is of the old deployment or of a rollback, and waits until the schedule is abandoned.
+A schedule has its _lineage_: the digests of its declarations, in the order of their first workers. A later
+declaration replaces the stored one at once. A worker with an earlier one is of an old deployment or of a rollback, and
+waits until the schedule is abandoned.
 """
 
 from __future__ import annotations
@@ -23,8 +24,10 @@ from ._transport import Transport, is_crowded, log
 from ._values import encode
 
 _PREFIX = 'declared:'
-# Has the digest of the declaration, and that of the one which it has replaced.
+# Has the digest of the declaration, and then the lineage.
 _HEADER = 'gomq-declared'
+# Each job has that header. A worker that starts with a declaration from before these counts as a new deployment.
+_LINEAGE_MAX = 30
 
 _ROUND_SECONDS = 60.0
 _ABANDONED_ROUNDS = 3
@@ -60,6 +63,8 @@ class DeclaredSchedules:
         }
         # By name: the last version, and for how many rounds in a row it has not changed.
         self._seen: dict[str, tuple[int, int]] = {}
+        # By name: the last lineage that had this worker's declaration.
+        self._lineages: dict[str, list[str]] = {}
         self._gives_up: Callable[[], bool] = bool
 
     def start(self, gives_up: Callable[[], bool]) -> None:
@@ -96,19 +101,23 @@ class DeclaredSchedules:
                 due = time.monotonic() + _ROUND_SECONDS
 
     def _store(self, name: str, request: Mapping[str, Any]) -> None:
-        own = hashlib.sha256(json.dumps(request, sort_keys=True).encode()).hexdigest()[:16]
+        own = hashlib.sha256(json.dumps(request, sort_keys=True).encode()).hexdigest()[:12]
         version, rounds = self._seen.get(name, (0, 0))
-        current = replaced = ''
+        header = ''
         if name in self._seen:
             [item] = self._request('GET', {'name': name, 'message': 'true'})['items']
-            current, _, replaced = (item.get('message', {}).get('headers') or {}).get(_HEADER, '').partition(' ')
+            header = (item.get('message', {}).get('headers') or {}).get(_HEADER, '')
+        current, *stored = header.split(' ')
+        if own in stored:
+            self._lineages[name] = stored
+        lineage = self._lineages.setdefault(name, [*stored, own][-_LINEAGE_MAX:])
         if own == current:
             version += 1
-        elif own != replaced or rounds >= _ABANDONED_ROUNDS:
-            version, replaced = version + _REPLACEMENT_VERSIONS, current
+        elif not current or current in lineage[: lineage.index(own)] or rounds >= _ABANDONED_ROUNDS:
+            version += _REPLACEMENT_VERSIONS
         else:
             return
-        headers = {**request.get('headers', {}), _HEADER: f'{own} {replaced}'.strip()}
+        headers = {**request.get('headers', {}), _HEADER: ' '.join([own, *lineage])}
         self._request('PUT', encode({**request, 'headers': headers, 'version': version}))
 
     def _stored(self) -> Iterator[Mapping[str, Any]]:

@@ -14,7 +14,7 @@ import gomq
 from gomq._declared_schedules import DeclaredSchedules
 
 URL = os.environ.get('GOMQ_URL')
-TWO, THREE = '0 2 * * *', '0 3 * * *'
+TWO, THREE, FOUR = '0 2 * * *', '0 3 * * *', '0 4 * * *'
 
 
 class DeclarationTest(unittest.TestCase):
@@ -64,6 +64,31 @@ class DeploymentTest(unittest.TestCase):
         self.start(report=THREE, added=TWO)
         self.run_rounds(3, self.start(report=TWO))
         self.assertEqual(self.stored(), {'report': TWO})
+
+    def test_no_deployment_undoes_a_newer_one_after_a_canary(self):
+        old, canary, new = self.start(report=TWO), self.start(report=THREE), self.start(report=FOUR)
+        for worker in (old, self.start(report=TWO), canary, new) * 5:
+            worker.run_round()
+            self.assertEqual(self.stored(), {'report': FOUR})
+
+    def test_a_rollback_ends_at_the_newest_deployment_that_runs(self):
+        old, middle, _ = self.start(report=TWO), self.start(report=THREE), self.start(report=FOUR)
+        self.run_rounds(4, old)
+        self.assertEqual(self.stored(), {'report': TWO})
+        self.run_rounds(1, middle, old)
+        self.assertEqual(self.stored(), {'report': THREE})
+        self.start(report=FOUR)
+        self.assertEqual(self.stored(), {'report': FOUR})
+
+    @mock.patch('gomq._declared_schedules._LINEAGE_MAX', 2)
+    def test_running_workers_keep_their_order_when_the_schedule_forgets_it(self):
+        old, _, new = self.start(report=TWO), self.start(report=THREE), self.start(report=FOUR)
+        old.run_round()
+        self.assertEqual(self.stored(), {'report': FOUR})
+        newest = self.start(report='0 5 * * *')
+        self.queue.remove_schedule('declared:report')
+        self.run_rounds(1, new, newest, new)
+        self.assertEqual(self.stored(), {'report': '0 5 * * *'})
 
     def test_the_last_declared_schedule_is_removed_and_others_stay(self):
         self.queue.schedule('by hand', {'cron': TWO})
