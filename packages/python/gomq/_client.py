@@ -34,7 +34,7 @@ def connect(
 
     Args:
         urls: The HTTP addresses of some brokers of one cluster, as a list or separated by commas. By default each
-            request goes to those in GOMQ_URL, or else to http://127.0.0.1:8000.
+            request goes to the HTTP addresses in GOMQ_URL, or else to http://127.0.0.1:8000.
         token: Logs in with a token, in place of `user` and `password`.
         ca_file: For https: the certificates to trust, in place of the system's.
         ssl_context: For https, in place of `ca_file`. It can have a client certificate.

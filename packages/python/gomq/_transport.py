@@ -240,11 +240,13 @@ def is_busy(error: GomqError) -> bool:
 
 
 def addresses_of(urls: tuple[str, ...] | None) -> Sequence[SplitResult]:
-    """Without `urls`, those of the environment. Raises ValueError."""
+    """Without `urls`, those of the environment, unless they are meant for Node.js. Raises ValueError."""
     if urls is not None:
         return _addresses_in(urls)
+    named = os.environ.get('GOMQ_URL', '')
+    is_http = named.lstrip().lower().startswith(('http://', 'https://'))
     try:
-        return _addresses_in(tuple((os.environ.get('GOMQ_URL') or _DEFAULT_URL).split(',')))
+        return _addresses_in(tuple((named if is_http else _DEFAULT_URL).split(',')))
     except ValueError as error:
         raise ValueError(f'GOMQ_URL: {error}') from None
 

@@ -1,5 +1,7 @@
+import os
 import unittest
 from datetime import timedelta
+from unittest import mock
 
 from offline import client
 
@@ -10,6 +12,11 @@ class OptionsTest(unittest.TestCase):
     def test_an_unknown_option_is_refused_with_the_nearest_name(self):
         with self.assertRaisesRegex(TypeError, 'did you mean max_attempts'):
             gomq.connect().queue('scans').prepare(1, maxAttempts=3)
+
+    def test_an_address_for_node_in_the_environment_is_left_to_node(self):
+        for named, port in (('gomq://a:b@mq:9000', 8000), ('gomqs://mq', 8000), ('mq:9000', 8000), ('http://mq:1', 1)):
+            with mock.patch.dict(os.environ, GOMQ_URL=named):
+                self.assertEqual([each.port for each in gomq.connect()._transport.addresses], [port])
 
     def test_a_timedelta_becomes_milliseconds_at_any_depth(self):
         hour, queue = timedelta(hours=1), client.queue('scans', keep={'done': {'ms': timedelta(days=1)}})

@@ -10,6 +10,14 @@ test('gomqctl warns if GOMQ_URL names another broker than the one it uses, and s
     expect.stringContaining(`names gomq://staging.invalid:9000, but this command goes to ${broker.url}`),
   ])
   expect(await warningsOf('gomq://127.0.0.1:1')).toHaveLength(1)
-  for (const same of ['', broker.tcp, `gomq://a:b@other.invalid,${broker.tcp.replace('127.0.0.1', 'localhost')}`])
+  expect(await warningsOf('https://staging.invalid/mq')).toEqual([
+    expect.stringContaining('names https://staging.invalid:443, but'),
+  ])
+  for (const same of [
+    '',
+    broker.httpUrl,
+    broker.tcp,
+    `gomq://a:b@other.invalid,${broker.tcp.replace('127.0.0.1', 'localhost')}`,
+  ])
     expect(await warningsOf(same)).toBeNull()
 })

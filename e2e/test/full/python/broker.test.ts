@@ -40,7 +40,7 @@ test('without the wheel or Node.js, or with an address that is not HTTP, the err
       ],
       { cwd: projectWithBroker() },
     ),
-    startPython(['-c', 'import gomq; gomq.connect()'], { env: { GOMQ_URL: 'gomq://127.0.0.1:1' } }),
+    startPython(['-c', 'import gomq; gomq.connect()'], { env: { GOMQ_URL: 'http://127.0.0.1:0' } }),
   ]
   expect(await Promise.all(runs.map((run) => run.exitCode))).toEqual([1, 1, 1])
   expect(runs.map((run) => run.stderr)).toEqual(
