@@ -202,6 +202,7 @@ export {
   type FailedChild,
   JOB_STEP_RESULTS_BYTES_MAX,
   neededChildrenOf,
+  STEP_ERROR_FIELDS_BYTES_MAX,
   STEP_NAME_LENGTH_MAX,
   STEP_OVERHEAD_BYTES,
   type Step,

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ._error_fields import fields_of, restore_fields
 from ._errors import GomqError
 from ._outcomes import attribute_of, text_of
 
@@ -92,6 +93,7 @@ def thrown_of(error: Exception, times: int) -> dict[str, object]:
         'name': _cut(f'{type(error).__module__}:{type(error).__qualname__}', _NAME_LENGTH_MAX),
         'message': _cut(text_of(error), _MESSAGE_LENGTH_MAX),
         **({'code': _cut(code, _NAME_LENGTH_MAX)} if isinstance(code, str) else {}),
+        'fields': fields_of(error),
         'times': times,
     }
 
@@ -128,19 +130,20 @@ def _error_from(thrown: Mapping[str, Any]) -> Exception:
         found = getattr(found, '__dict__', {}).get(part)
     if isinstance(found, type) and issubclass(found, Exception):
         with contextlib.suppress(Exception):
-            return _instance_of(found, thrown['message'], thrown.get('code'))
+            return _instance_of(found, thrown)
     return GomqError(f'{thrown["name"]}: {thrown["message"]}', thrown.get('code') or 'ABORTED')
 
 
-def _instance_of(kind: type[Exception], message: str, code: str | None) -> Exception:
-    error = kind.__new__(kind)
+def _instance_of(kind: type[Exception], thrown: Mapping[str, Any]) -> Exception:
+    error, message, code = kind.__new__(kind), thrown['message'], thrown.get('code')
     error.args = (message,)
     if code is not None:
         vars(error)['code'] = code
     if isinstance(error, GomqError):
         vars(error).update(message=message, subcode=None)
-    if text_of(error) == message:
+    restore_fields(error, thrown.get('fields') or '{}')
+    if _cut(text_of(error), _MESSAGE_LENGTH_MAX) == message:
         return error
-    # Its `__str__` needs attributes that are not stored, or quotes the message again.
+    # Its `__str__` needs attributes that are not stored.
     members = {'__str__': lambda _: message, '__module__': kind.__module__, '__qualname__': kind.__qualname__}
-    return _instance_of(type(kind.__name__, (kind,), members), message, code)
+    return _instance_of(type(kind.__name__, (kind,), members), thrown)

@@ -187,6 +187,25 @@ class Errors(unittest.TestCase):
 
         self.assertEqual(result_of(handler), ['7: no money', 'DECLINED'])
 
+    def again(self, error):
+        with self.assertRaises(type(error)) as caught:
+            run(lambda job: job.step('charge', self.fail), steps={'charge': error})
+        self.assertIsNot(caught.exception, error)
+        return caught.exception
+
+    def test_a_caught_error_comes_again_with_its_args_and_slots(self):
+        for error in (OSError(2, 'No such file', '/x'), OSError('away'), KeyError('k'), ValueError('x' * 900, 2**70)):
+            again = self.again(error)
+            self.assertEqual((type(again), again.args, str(again)), (type(error), error.args, str(error)))
+        again = self.again(OSError(2, 'No such file', '/x'))
+        self.assertEqual((again.errno, again.filename), (2, '/x'))
+
+    def test_a_caught_error_keeps_its_plain_attributes_but_not_the_largest_of_too_many(self):
+        error, kept = ValueError(DAY), {'code': 402, 'body': {'why': [None]}, 'note': 'x' * 1000}
+        vars(error).update(page='x' * 1100, pair=(1, 2), ratio=float('nan'), due=DAY, **kept)
+        again = self.again(error)
+        self.assertEqual((vars(again), str(again)), (kept, str(error)))
+
     def test_a_class_that_no_imported_module_has_comes_as_a_gomq_error(self):
         for module, name in (('this', 'Lost'), ('os', 'system'), ('builtins', 'SystemExit'), (__name__, 'a.<locals>')):
             error = type(name, (Exception,), {'__module__': module})('gone')

@@ -1,4 +1,9 @@
-import { GROUP_REASON_LENGTH_MAX, JOB_NAME_BYTES_MAX, JOB_STEP_RESULTS_BYTES_MAX } from '@gomq/protocol'
+import {
+  GROUP_REASON_LENGTH_MAX,
+  JOB_NAME_BYTES_MAX,
+  JOB_STEP_RESULTS_BYTES_MAX,
+  STEP_ERROR_FIELDS_BYTES_MAX,
+} from '@gomq/protocol'
 import { anyValue, oneOf, required, text, wholeNumber } from '../field.js'
 import type { Operation } from '../operation.js'
 import { objectOf, STEP_NAME } from '../parts/step-waits.js'
@@ -29,6 +34,7 @@ interface ThrownError {
   readonly message: string
   readonly code: string | null
   readonly times: number
+  readonly fields: string | null
 }
 
 interface ResumedStep {
@@ -46,8 +52,9 @@ interface ResumedSteps {
   readonly resultBytes: number
 }
 
-interface NewError extends Omit<ThrownError, 'code'> {
+interface NewError extends Omit<ThrownError, 'code' | 'fields'> {
   readonly code?: string | undefined
+  readonly fields?: string | undefined
 }
 
 interface NewStep extends HeldJob {
@@ -110,6 +117,7 @@ export const resumeJobSteps: Operation<HeldJob, ResumedSteps> = {
                 name: string(),
                 message: string(),
                 code: nullable(string()),
+                fields: nullable(string()),
                 times: count('So many tries of the step in this run get the error. A further one runs.'),
               },
               'Set if the step is not done, and has no result: an earlier run has caught this error, and gone on.',
@@ -144,6 +152,7 @@ export const storeJobStep: Operation<NewStep, StoredStep> = {
         name: required(text(JOB_NAME_BYTES_MAX, 'The type of the error.')),
         message: required(text(GROUP_REASON_LENGTH_MAX, 'Its message.')),
         code: text(JOB_NAME_BYTES_MAX, 'Its code.'),
+        fields: text(STEP_ERROR_FIELDS_BYTES_MAX, 'Its other fields, as the text of a JSON object.'),
         times: required(
           wholeNumber(1, 2 ** 32, 'How many tries of this step have failed, with those that were stored.'),
         ),

@@ -17,6 +17,9 @@ export const STEP_NAME_LENGTH_MAX = 256
 /** Upper bound for the bytes of a step's record besides its result. */
 export const STEP_OVERHEAD_BYTES: number = 8 * 1024
 
+/** The most bytes of a stored error's fields. They count towards {@link STEP_OVERHEAD_BYTES}. */
+export const STEP_ERROR_FIELDS_BYTES_MAX = 2048
+
 /** The child that has failed a call. */
 export type FailedChild = Pick<ListedJob, 'id' | 'group' | 'code' | 'error'> & { readonly state: 'dead' | 'cancelled' }
 
@@ -27,6 +30,8 @@ interface ThrownError {
   readonly code: string | null
   /** How many tries under this name have failed. A further one runs. */
   readonly times: number
+  /** Its other fields, as the text of a JSON object. Only workers read it. */
+  readonly fields?: string | null | undefined
 }
 
 /** A named step of a job, as the log has it (docs/decisions/0126). A later one of the same name replaces it. */
@@ -73,6 +78,7 @@ const stepField = tuple<Step>({
       message: message(GROUP_REASON_LENGTH_MAX),
       code,
       times: counter,
+      fields: addedLater(text(STEP_ERROR_FIELDS_BYTES_MAX)),
     }),
   ),
 })

@@ -1,5 +1,6 @@
 import { encodeStep, errorOfCall, type Step } from '@gomq/protocol'
 import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
+import { fieldsOf, restoreFields } from './error-fields.js'
 import type { WaitOptions } from './step-waits.js'
 
 /** A call that has failed, with the options that the handler has given it. */
@@ -47,6 +48,7 @@ export class StepErrors {
       message: messageOf(error),
       code: typeof code === 'string' || typeof code === 'number' ? String(code) : null,
       times: this.#countOf(name),
+      fields: fieldsOf(error),
     }
     return encodeStep({ name, kind: 'step', startedMs: Date.now(), thrown })
   }
@@ -57,6 +59,7 @@ export class StepErrors {
     this.#counts.set(name, this.#countOf(name) + 1)
     const coded = thrown.code === null ? {} : { code: thrown.code }
     const error = Object.assign(new Error(thrown.message), { name: thrown.name }, coded)
+    if (thrown.fields) restoreFields(error, thrown.fields)
     this.#stored.add(error)
     return error
   }

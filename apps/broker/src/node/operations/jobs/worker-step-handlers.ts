@@ -80,7 +80,8 @@ function storeStep(
 }
 
 function resumedJson(step: Step, stored: StoredSteps): AnswerOf<'resumeJobSteps'>['steps'][number] {
-  const { name, kind, failure, thrown = null } = step
+  const { name, kind, failure } = step
+  const thrown = step.thrown ? { ...step.thrown, fields: step.thrown.fields ?? null } : null
   const children = step.children.filter(Boolean)
   const results = failure === null ? stored.resultsOf(step) : undefined
   if (results !== undefined) return { name, kind, results: results.map(resultJson), children, failure: null, thrown }

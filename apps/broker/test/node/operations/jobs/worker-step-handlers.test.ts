@@ -50,7 +50,7 @@ test('a step counts even if its result is too large, is one too many, or was not
 
 test('a step with a stored error is not done, until a further try replaces it', async () => {
   const { first, read, resume, store } = await stepScene()
-  const thrown = { name: 'Declined', message: 'no money', times: 2 }
+  const thrown = { name: 'Declined', message: 'no money', times: 2, fields: '{"status":402}' }
   for (const wrong of [{ thrown, result: 1 }, { thrown: { ...thrown, times: 0 } }, { thrown: { times: 1 } }])
     expect(await store(first, 0, { name: 'pay', ...wrong })).toMatchObject({ code: 'INVALID_ARGUMENT' })
   for (const _ of [1, 2]) expect(await store(first, 0, { name: 'pay', thrown })).toMatchObject({ sequence: 1 })
