@@ -5,6 +5,7 @@ import type { LiveTopics } from './delivery/live-topics.js'
 import type { EngineParts } from './engine-parts.js'
 import type { HttpWorkerCommands } from './groups/http-workers/http-worker-commands.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
+import type { DeathNotices } from './jobs/operating/death-notices.js'
 import type { JobCommands } from './jobs/operating/job-commands.js'
 import type { JobQueries } from './jobs/operating/job-queries.js'
 import type { JobRequests } from './jobs/operating/job-requests.js'
@@ -57,6 +58,8 @@ export interface Commands {
   readonly groupQueries: Pick<GroupQueries, 'listMessages' | 'listTenants'>
   /** Workers without a connection. Each method checks the permissions of its caller. */
   readonly taking: Pick<HttpWorkerCommands, 'take' | 'extend' | 'settle' | 'suspend'>
+  /** Deaths that no worker has confirmed. It checks the permissions of its caller. */
+  readonly deaths: Pick<DeathNotices, 'take'>
   /** Sessions of disconnected clients. */
   readonly sessions: Pick<SessionLifecycle, 'forget' | 'checkForgets'>
   /** Durable subscriptions without a connection. */
@@ -127,6 +130,7 @@ export function commandsOf(parts: EngineParts): Commands {
     groups: parts.groupCommands,
     groupQueries: parts.groupQueries,
     taking: parts.httpWorkers,
+    deaths: jobs.deaths,
     sessions: parts.sessions,
     disconnectClient: (sessionKey, nowMs) => parts.ends.disconnectClient(sessionKey, nowMs),
     subscriptions: parts.subscribeHandler,

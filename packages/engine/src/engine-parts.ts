@@ -246,7 +246,7 @@ export function createParts(options: EngineOptions, role: LeaderRole): EnginePar
     uptime,
     ...jobs.timed,
   ]
-  const httpWorkers = new HttpWorkerCommands(context, consumerGroups, jobs.requests, reads)
+  const httpWorkers = new HttpWorkerCommands(context, consumerGroups, jobs.requests, jobs.deaths, reads)
   const ends: ConnectionEnds = new ConnectionEnds(context, role, {
     fences,
     openReads: jobs.openReads,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import logging
 import marshal
 import math
@@ -99,6 +100,7 @@ class Attempt:
         self._limit_at = self._stop_by = self._stopped_at = math.inf
         self.transport, self._settle, self._is_closing = transport, settle, is_closing
         self.child: Child | None = None
+        self._checkpoint: bytes | None = None
 
         self._changed = threading.Condition()
         self._outbox: deque[bytes | Callable[[], None]] = deque()
@@ -124,6 +126,16 @@ class Attempt:
             if self._stop_reason is not None:
                 child.send(Stop(self.receipt, self._stop_reason, interrupts=True))
 
+    def dead_item_of(self, outcome: Outcome) -> dict[str, Any] | None:
+        """The job as `on_dead` gets it. None unless it is dead once the broker has stored this outcome."""
+        if outcome['outcome'] != 'dead' and not self._uses_last_attempt(outcome):
+            return None
+        return {**self._item, 'checkpoint': json.loads(self._checkpoint)} if self._checkpoint else self._item
+
+    @staticmethod
+    def reason_of(death: Outcome) -> str:
+        return str(death.get('reason') or _RUNS_ONCE)
+
     def _uses_last_attempt(self, outcome: Outcome) -> bool:
         last = self._item['maxAttempts']
         has_failed = outcome['outcome'] == 'retry' and (last == 1 or not outcome.get('lacksRoom'))
@@ -134,7 +146,7 @@ class Attempt:
         if not (self._item.get('isLimitedByTask') and self._uses_last_attempt(outcome)):
             return outcome
         details = {name: outcome.get(name) for name in ('code', 'stack', 'causes')}
-        return {**details, 'outcome': 'dead', 'reason': outcome.get('reason') or _RUNS_ONCE}
+        return {**details, 'outcome': 'dead', 'reason': self.reason_of(outcome)}
 
     @property
     def stopping_seconds(self) -> float:
@@ -312,6 +324,7 @@ class Attempt:
         body = request_body({'id': self.id, **self._holder()}, checkpoint=checkpoint)
         # Without a key, a request that a frozen broker passes on later could replace a newer checkpoint.
         self._request('PUT', 'jobs/update', body, _is_disk_full, is_change=True)
+        self._checkpoint = checkpoint
         if self._is_closing() and not self.runs_once:
             reason = 'the worker is closing; another worker goes on from the checkpoint'
             self.stop(reason, HANDED_OVER, interrupts=False)

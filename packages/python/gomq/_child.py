@@ -7,6 +7,7 @@ import contextlib
 import contextvars
 import ctypes
 import decimal
+import inspect
 import itertools
 import logging
 import marshal
@@ -25,14 +26,16 @@ from multiprocessing.connection import Connection
 from typing import Any
 
 from ._descendants import Descendants
-from ._errors import JobStopped
+from ._errors import GomqError, JobDeadError, JobStopped
 from ._job import AsyncJob, BaseJob, Job
 from ._loop import SideWork, new_loop, side_work
 from ._messages import (
     Answer,
     Ask,
     Begun,
+    Death,
     End,
+    HookEnded,
     Ping,
     Pong,
     Ready,
@@ -48,7 +51,7 @@ from ._messages import (
 )
 from ._options import running_job
 from ._outcomes import RETURNED, Outcome
-from ._program import Program, is_async
+from ._program import OnDead, Program, is_async
 from ._results import NoResult, encoded_result
 from ._setup import Setup
 from ._stop import listen_for_stops
@@ -58,6 +61,8 @@ _PR_SET_PDEATHSIG = 1
 _SIGNALS = (signal.SIGINT, signal.SIGTERM)
 # A task that could not be cancelled for so long blocks its loop.
 _BLOCKED_SECONDS = 1.0
+# The death of a job may never be stored, as when it is cancelled.
+_LAST_ERRORS_MAX = 1000
 _CHECK_SECONDS = 0.02
 
 # Not empty once a signal has reached this process.
@@ -76,6 +81,7 @@ class Code:
     """
 
     programs: list[tuple[str, Program]]
+    on_dead: OnDead | None
 
 
 def serve(
@@ -149,11 +155,14 @@ class _Child:
         self._functions: dict[str, _FunctionRun] = {}
         self._loop, self._setup = loop, setup
         self._is_ending = False
+        # For `on_dead`, by receipt.
+        self._last_errors: dict[str, BaseException] = {}
         self._are_async = [is_async(each) for _, program in code.programs for each in program.handlers.values()]
+        self._has_loop = any(self._are_async) or setup.needs_loop
 
     def run(self) -> None:
         """A single job at a time runs in the main thread, which some libraries need."""
-        loops: list[Callable[[], None]] = [self._run_tasks] if any(self._are_async) or self._setup.needs_loop else []
+        loops: list[Callable[[], None]] = [self._run_tasks] if self._has_loop else []
         if not all(self._are_async):
             loops = [self._run_functions] * self._concurrency + loops
         for loop in [self._read, *loops[1:]]:
@@ -204,6 +213,8 @@ class _Child:
                 self._calls.pop(number).set_exception(error)
             case Ping():
                 self._handle_ping()
+            case Death():
+                threading.Thread(target=self._job_context().run, args=[self._run_hook, message], daemon=True).start()
 
     def _handle_job(self, queue: str, program: Program, item: dict[str, Any]) -> None:
         self.tell(item['receipt'], Begun())
@@ -301,6 +312,23 @@ class _Child:
         finally:
             del self._tasks[job._receipt]
 
+    def _run_hook(self, death: Death) -> None:
+        """Each call has a new thread, so that it gets no stale connection to a database."""
+        job: Job = Job(self, death.queue, marshal.loads(death.marshalled_item))
+        if (error := self._last_errors.pop(job._receipt, None)) is None:
+            error = JobDeadError(death.reason, 'JOB_DEAD')
+            error.__cause__ = GomqError(death.reason, death.code) if death.code else None
+        running_job.set(job.id)
+        try:
+            call = self._code.on_dead and self._code.on_dead(job, error)
+            if inspect.iscoroutine(call) and self._has_loop:
+                asyncio.run_coroutine_threadsafe(call, self._loop).result()
+            elif inspect.iscoroutine(call):
+                asyncio.run(call)
+        except BaseException:
+            log.exception('on_dead has failed for job %s of %s', job.id, job.queue)
+        self._send(HookEnded(death.number))
+
     def _succeed(self, job: BaseJob[Any], result: object) -> None:
         self._exit_if_forked(SystemExit())
         encoded = None if result is None else encoded_result(result)
@@ -315,6 +343,10 @@ class _Child:
             _log_failure(job, error)
         if _signalled:
             self.tell(job._receipt, Signalled())
+        if self._code.on_dead is not None and _is_fatal(job, error) and not job.stop.is_requested:
+            self._last_errors[job._receipt] = error
+            for receipt in list(self._last_errors)[:-_LAST_ERRORS_MAX]:
+                self._last_errors.pop(receipt, None)
         self._end(job, job._failure_of(error))
 
     def _exit_if_forked(self, end: BaseException) -> None:
@@ -380,16 +412,19 @@ def _log_failure(job: BaseJob[Any], error: BaseException) -> None:
     """Tools such as Sentry report each ERROR, so only the job's last attempt is one."""
     if job.stop.is_requested and isinstance(error, JobStopped | asyncio.CancelledError):
         return
-    outcome = job._failure_of(error)
-    is_last = job.attempt >= job.max_attempts and (job.max_attempts == 1 or not outcome.get('lacksRoom'))
-    is_dead = is_last or outcome['outcome'] == 'dead' or job._steps.would_raise_again(error)
     log.log(
-        logging.ERROR if is_dead else logging.WARNING,
+        logging.ERROR if _is_fatal(job, error) else logging.WARNING,
         'job %s of %s has failed in attempt %d of %d, after %.3f s',
         *(job.id, f'{job.kind} in {job.queue}' if job.kind else job.queue),
         *(job.attempt, job.max_attempts, job._handler_seconds),
         exc_info=error,
     )
+
+
+def _is_fatal(job: BaseJob[Any], error: BaseException) -> bool:
+    outcome = job._failure_of(error)
+    is_last = job.attempt >= job.max_attempts and (job.max_attempts == 1 or not outcome.get('lacksRoom'))
+    return is_last or outcome['outcome'] == 'dead' or job._steps.would_raise_again(error)
 
 
 def _run_or_crash(loop: Callable[[], None]) -> None:

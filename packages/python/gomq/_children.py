@@ -41,11 +41,12 @@ class Children:
         closing: Closing,
         health: HealthFile,
         on_free: Callable[[], None],
+        must_stay: Callable[[Process], bool],
     ) -> None:
         self._name, self._starter = name, starter
         self._count, self._concurrency, self._max_jobs = count, concurrency, max_jobs
         self._changed, self._suspects, self._closing = changed, suspects, closing
-        self._health, self._on_free = health, on_free
+        self._health, self._on_free, self._must_stay = health, on_free, must_stay
         self._all: list[Process] = []
         self._retiring: list[threading.Thread] = []
         self._has_loaded = False
@@ -113,7 +114,7 @@ class Children:
             has_more = len(self._all) > self._count
             is_surplus = has_more and sum(each.is_ready for each in self._fresh()) > self._count
             is_spare = child.job_count >= self._max_jobs or is_surplus
-            if not is_spare or child.load:
+            if not is_spare or child.load or self._must_stay(child):
                 return
             self._all.remove(child)
         self._retiring = [thread for thread in self._retiring if thread.is_alive()]

@@ -30,10 +30,20 @@ _NO_ROOM_SECONDS = 0.5
 
 
 class Leases:
-    """Holds each lease until the broker has stored its outcome. Extending and settling have their own threads."""
+    """Holds each lease until the broker has stored its outcome. Extending and settling have their own threads.
 
-    def __init__(self, transport: Transport, slots: int, on_free: Callable[[], None]) -> None:
-        self._transport, self._slots, self._on_free = transport, slots, on_free
+    Args:
+        on_stored: Given by a worker that confirms deaths.
+    """
+
+    def __init__(
+        self,
+        transport: Transport,
+        slots: int,
+        on_free: Callable[[], None],
+        on_stored: Callable[[Attempt, Outcome], None] | None = None,
+    ) -> None:
+        self._transport, self._slots, self._on_free, self._on_stored = transport, slots, on_free, on_stored
         self._held: dict[str, Attempt] = {}
         self._unsent = Unsent()
         # Held by the settler that sends the next request.
@@ -137,8 +147,7 @@ class Leases:
 
     def _settle(self, batch: list[Settlement]) -> bool:
         """Returns False if a result waits for space."""
-        items = (json_object({'receipt': each.attempt.receipt, **each.outcome}, result=each.result) for each in batch)
-        body = request_body({}, items=json_list(items))
+        body = request_body({}, items=json_list(map(self._item_of, batch)))
         try:
             reply = self._transport.request(
                 'POST', 'groups/settle', body, gives_up=self._closed.is_set, may_pass=is_crowded
@@ -157,10 +166,18 @@ class Leases:
         for settlement, answer in zip(batch, answers, strict=True):
             if answer['ok']:
                 self._report_missing_result(settlement)
+                if self._on_stored:
+                    self._on_stored(settlement.attempt, settlement.outcome)
             if answer['ok'] or not self._handle_refusal(settlement, answer['code'], answer['detail']):
                 del self._held[settlement.attempt.receipt]
                 self._result_bytes.pop(settlement.attempt.receipt, None)
         return True
+
+    def _item_of(self, settlement: Settlement) -> bytes:
+        fields = {'receipt': settlement.attempt.receipt, **settlement.outcome}
+        if self._on_stored and fields['outcome'] != 'done':
+            fields['confirmsDeath'] = True
+        return json_object(fields, result=settlement.result)
 
     def _report_missing_result(self, settlement: Settlement) -> None:
         attempt, reason = settlement.attempt, settlement.outcome.get('resultError')

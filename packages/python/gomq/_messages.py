@@ -132,7 +132,14 @@ class Pong:
     """The jobs of the child are able to run."""
 
 
-ToParent = Ready | Tell | Ask | End | Pong
+@dataclass
+class HookEnded:
+    """The call of `on_dead` for this `Death` has ended."""
+
+    number: int
+
+
+ToParent = Ready | Tell | Ask | End | Pong | HookEnded
 
 # From the parent. Unlike pickle, marshal can nest as deeply as the broker.
 
@@ -169,4 +176,15 @@ class Ping:
     """Is answered with `Pong`."""
 
 
-ToChild = Start | Stop | Answer | Refusal | Ping
+@dataclass
+class Death:
+    """The broker has stored the end of a job, so `on_dead` is due. `code` is empty if its error has none."""
+
+    number: int
+    queue: str
+    marshalled_item: bytes
+    reason: str
+    code: str
+
+
+ToChild = Start | Stop | Answer | Refusal | Ping | Death

@@ -22,7 +22,7 @@ from typing import Protocol
 from ._attempt import LATE_CHARGE, Attempt
 from ._child import Code, serve
 from ._errors import JobStopped
-from ._messages import Ask, Charge, End, Ping, Pong, Ready, Refusal, Tell, ToChild, ToParent
+from ._messages import Ask, Charge, Death, End, HookEnded, Ping, Pong, Ready, Refusal, Tell, ToChild, ToParent
 from ._transport import warn_once
 
 # A fork would copy the locks of other threads, and the connections of the user's libraries.
@@ -101,6 +101,7 @@ class Process:
     Attributes:
         attempts: Those whose handlers have not ended, by receipt.
         stuck: The receipts of the attempts that were found overdue.
+        hooks: The numbers of the deaths whose calls of `on_dead` have not ended.
         job_count: How many jobs it was given.
         is_ready: Whether it has loaded the handlers.
         has_teardown: Whether it needs time to end its `setup`.
@@ -111,6 +112,7 @@ class Process:
         self.attempts: dict[str, Attempt] = {}
         self.job_count = 0
         self.stuck: set[str] = set()
+        self.hooks: set[int] = set()
         self._pinged_at = math.inf
         self.is_ready = self.has_teardown = False
         self.was_killed = False
@@ -130,8 +132,8 @@ class Process:
 
     @property
     def load(self) -> int:
-        """How many handlers it runs."""
-        return len(self.attempts)
+        """How many handlers and calls of `on_dead` it runs."""
+        return len(self.attempts) + len(self.hooks)
 
     @property
     def used_slots(self) -> int:
@@ -155,7 +157,11 @@ class Process:
             self._pinged_at = now
             self.send(Ping())
         others = [each for each in list(self.attempts.values()) if each.has_begun and not each.is_overdue]
-        return bool(others) and now - self._pinged_at < _FROZEN_SECONDS
+        return bool(others or self.hooks) and now - self._pinged_at < _FROZEN_SECONDS
+
+    def run_hook(self, death: Death) -> None:
+        self.hooks.add(death.number)
+        self.send(death)
 
     def send(self, message: ToChild | None) -> None:
         """Never blocks. None asks the child to exit."""
@@ -232,6 +238,9 @@ class Process:
                     self.stuck.discard(receipt)
                     attempt.handler_seconds = handler_seconds
                     attempt.end(outcome, result)
+                self._on_free()
+            case HookEnded(number):
+                self.hooks.remove(number)
                 self._on_free()
             case Pong():
                 self._pinged_at = math.inf

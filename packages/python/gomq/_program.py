@@ -48,11 +48,7 @@ class Program:
             check_setup(function, option)
         handlers = [('the handler', each) for each in self.handlers.values()]
         for what, function in [*handlers, ('around', self._around), *preparations.items()]:
-            try:
-                pickle.dumps(function)
-            except Exception as error:
-                advice = 'define it with def at the top level of a module'
-                raise TypeError(f'{what} {function!r} cannot be passed to a child process; {advice}') from error
+            _check_pickles(what, function)
 
     def handler_of(self, kind: str | None) -> Any:
         return self.handlers[None if None in self.handlers else kind]
@@ -108,6 +104,12 @@ class InOrder:
             yield from part() if isinstance(part, InOrder) else [part()]
 
 
+def check_on_dead(on_dead: object) -> None:
+    if on_dead is not None and (not callable(on_dead) or is_generator(on_dead)):
+        raise TypeError(f'on_dead is {on_dead!r}; give a function of the job and its error')
+    _check_pickles('on_dead', on_dead)
+
+
 def check_setup(setup: object, option: str = 'setup') -> None:
     if setup is not None and (not callable(setup) or is_generator(setup) or is_async(setup)):
         raise TypeError(f'{option} is {setup!r}; give a plain function or one with @contextmanager, and do not call it')
@@ -120,6 +122,14 @@ def is_async(function: object) -> bool:
 
 def is_generator(function: object) -> bool:
     return inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function)
+
+
+def _check_pickles(what: str, function: object) -> None:
+    try:
+        pickle.dumps(function)
+    except Exception as error:
+        advice = 'define it with def at the top level of a module'
+        raise TypeError(f'{what} {function!r} cannot be passed to a child process; {advice}') from error
 
 
 def _inside_hooks(job: Job | AsyncJob) -> contextlib.AbstractContextManager[None]:

@@ -89,7 +89,7 @@ class Source:
             'POST', 'groups/take', body, lambda: gives_up() and time.monotonic() >= due, is_change=True
         )
         self._has_taken = True
-        if items := [self._completed(item, gives_up) for item in answer['items']]:
+        if items := [self._completed(item) for item in answer['items']]:
             self._may_prefetch = answer.get('mayPrefetch', False)
         if later := [item for item in items if 'startWithinMs' in item]:
             # A pause waits for these jobs only so long. The child checks that too, since either process may freeze.
@@ -104,7 +104,7 @@ class Source:
             self.prefetched.clear()
             self._request('POST', 'groups/settle', encode({'items': items}), gives_up)
 
-    def _completed(self, item: dict[str, Any], gives_up: Callable[[], bool]) -> dict[str, Any]:
+    def _completed(self, item: dict[str, Any]) -> dict[str, Any]:
         """A job that `add` or another language has enqueued lacks the options of its task."""
         options = getattr(self.program.handler_of(item.get('kind')), 'task_options', {})
         if limit_ms := options.get('attempt_timeout_ms'):

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Protocol, TypedDict
 
 from ._declared_schedules import DeclaredSchedules
 from ._job import Handlers
-from ._program import Around, OnDead, Program, is_async
+from ._program import Around, OnDead, Program
 from ._relay import sweeping
 from ._source import Source
 from ._transport import Transport
@@ -34,8 +34,8 @@ class WorkOptions(TypedDict, total=False):
             it. A function also runs before those imports.
         around: Is called with each job, and returns a context manager in which the handler runs. For an async
             handler, that may be an async one.
-        on_dead: Is called in a child with each job that dies in these queues, and a JobDeadError. One of the
-            workers that have it gets the call, at least once.
+        on_dead: Is called in a child with a job that is dead, and with its handler's exception or else a JobDeadError.
+            It may be called again for the same death.
         timeout: The time limit in seconds for jobs that have no `attempt_timeout_ms`.
         max_jobs: A child is replaced when it has run so many jobs.
         health_file: Is touched each second while the worker has a child that has loaded the handlers.
@@ -75,7 +75,6 @@ def work(*queues: Servable | tuple[Servable, Handlers], **options: Unpack[WorkOp
         GomqError: The broker refuses the worker, or a child cannot load a handler.
     """
     # Producers need not load multiprocessing and asyncio.
-    from ._dead_letters import DeadLetters
     from ._worker import Worker
 
     for name in options.keys() - WorkOptions.__annotations__.keys():
@@ -84,19 +83,15 @@ def work(*queues: Servable | tuple[Servable, Handlers], **options: Unpack[WorkOp
     if not queues:
         raise ValueError('work got no queue; give it queues with tasks, or pairs of a queue and its handlers')
     sources = [_source_of(queue, options.get('around')) for queue in queues]
-    has_loop = any(is_async(handler) for source in sources for handler in source.program.handlers.values())
     for same in _by_queue(sources):
         transport, name = same[0].transport, same[0].name
         handlers = {kind: handler for source in same for kind, handler in source.program.handlers.items()}
         same[0].preparations.append(DeclaredSchedules(transport, name, same[0].settings, handlers).start)
-        if (on_dead := options.get('on_dead')) is not None:
-            sources.append(letters := DeadLetters(transport, name, on_dead, has_loop))
-            for source in same:
-                source.preparations.append(letters.create)
     worker = Worker(
         sources,
         setup=options.get('setup'),
         preload=options.get('preload', False),
+        on_dead=options.get('on_dead'),
         processes=options.get('processes', 1),
         concurrency=options.get('concurrency', 1),
         timeout=options.get('timeout'),

@@ -16,6 +16,7 @@ from ._attempt import Attempt
 from ._child import Code, loading
 from ._children import Children
 from ._closing import Closing
+from ._deaths import Deaths
 from ._errors import GomqError, UnavailableError
 from ._fork_server import ForkServer
 from ._handle import deadline_in
@@ -24,7 +25,7 @@ from ._leases import SETTLERS, Leases
 from ._outcomes import HANDED_OVER, Outcome
 from ._pace import Pace
 from ._process import Process, Spawner, Starter
-from ._program import InOrder
+from ._program import InOrder, OnDead, check_on_dead
 from ._source import POLL_SECONDS, Source
 from ._suspects import Suspects
 from ._transport import PATIENCE_SECONDS, Transport, log
@@ -50,6 +51,7 @@ class Worker:
         *,
         setup: Callable[[], object] | None,
         preload: bool | Callable[[], object],
+        on_dead: OnDead | None,
         processes: int,
         concurrency: int,
         timeout: float | None,
@@ -64,13 +66,17 @@ class Worker:
             raise ValueError(f'timeout is {timeout!r}; give seconds above 0, or None')
         for source in sources:
             source.program.check_can_pass(setup=setup, preload=None if isinstance(preload, bool) else preload)
+        check_on_dead(on_dead)
         self._sources = sources
         self._name = ', '.join(dict.fromkeys(source.name for source in sources))
-        code = Code([(source.name, source.program) for source in sources])
+        code = Code([(source.name, source.program) for source in sources], on_dead)
         self._count, self._concurrency = processes, concurrency
         self._defaults = {} if timeout is None else {'attemptTimeoutMs': max(1, round(timeout * 1000))}
+        self._deaths = Deaths(sources if on_dead else [], processes * concurrency)
+        on_stored = self._deaths.handle_stored if on_dead else None
         self._leases = {
-            source.transport: Leases(source.transport, processes * concurrency, self._notify) for source in sources
+            source.transport: Leases(source.transport, processes * concurrency, self._notify, on_stored)
+            for source in sources
         }
         self._pace = Pace(processes * concurrency)
         self._suspects = Suspects()
@@ -88,6 +94,7 @@ class Worker:
             closing=self._closing,
             health=HealthFile(health_file),
             on_free=self._handle_free,
+            must_stay=lambda child: self._deaths.need(child, self._held()),
         )
         self._turns = Turns(self._changed, self._free_slots)
         # How many jobs wait for a slot. They go before those that are not taken yet.
@@ -111,6 +118,8 @@ class Worker:
                     self._closing.start_thread(leases.settle_waiting)
                     for _ in range(SETTLERS):
                         self._closing.start_thread(leases.settle_all)
+                for notices in self._deaths.notices.values():
+                    self._closing.start_thread(notices.run, self._deaths.room, self._deaths.handle_notice)
                 self._closing.start_thread(self._watch_suspects)
                 while not self._closing.has_begun() and not (until and until.is_set()):
                     self._children.start_missing()
@@ -122,6 +131,7 @@ class Worker:
                 self._notify()
                 for leases in self._leases.values():
                     leases.close()
+                self._deaths.close()
                 self._children.close()
         if self._closing.error is not None:
             raise self._closing.error
@@ -142,7 +152,8 @@ class Worker:
         """A second signal ends the wait for running jobs. A broker that is away cannot hold up the exit for long."""
         log.info('the worker of %s is closing', self._name)
         self._notify()
-        while any(taker.is_alive() for taker in takers) or self._held():
+        self._deaths.stop_taking()
+        while any(taker.is_alive() for taker in takers) or self._held() or not self._deaths.are_confirmed:
             now = time.monotonic()
             deadline = min(deadline, now if self._closing.requests > 1 else math.inf)
             if now >= deadline + _EXIT_SECONDS + PATIENCE_SECONDS:
@@ -152,11 +163,14 @@ class Worker:
             if now >= deadline:
                 for attempt in [each for child in self._children for each in list(child.attempts.values())]:
                     attempt.stop('the worker is closing', HANDED_OVER, _EXIT_SECONDS)
+            if self._deaths.has_calls and not list(self._children):
+                self._children.start_missing()
             self._check()
 
     def _check(self) -> None:
         self._children.check()
         self._return_parked()
+        self._deaths.check(list(self._children))
         time.sleep(_CHECK_SECONDS)
 
     def _held(self) -> list[Attempt]:

@@ -67,7 +67,7 @@ class SourceTest(unittest.TestCase):
         self.now = time.monotonic() - 2
         self.take()
         item = {**self.source.prefetched[0], 'id': 'b', 'leaseMs': 30_000}
-        child = _Child(pipe := mock.Mock(), Code([]), 1, mock.Mock(), mock.Mock())
+        child = _Child(pipe := mock.Mock(), Code([], None), 1, mock.Mock(), mock.Mock())
         self.addCleanup(child._loop.close)
         Attempt(item, 'scans', mock.Mock(), mock.Mock(), bool).start(0, mock.Mock(send=child._handle))
         self.assertEqual(pickle.loads(*pipe.send_bytes.call_args.args), End('b', {'outcome': 'returned'}, None, 0))

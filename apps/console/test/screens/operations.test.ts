@@ -77,6 +77,7 @@ const WITHOUT_SCREEN: Readonly<Partial<Record<OperationName, string>>> = {
   extendLeases: OF_WORKERS,
   settleMessages: OF_WORKERS,
   suspendJob: OF_WORKERS,
+  takeDeaths: OF_WORKERS,
   writeJobOutput: OF_WORKERS,
   resumeJobSteps: OF_WORKERS,
   storeJobStep: OF_WORKERS,

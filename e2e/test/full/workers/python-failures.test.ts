@@ -1,3 +1,4 @@
+import { jobKind } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { addUser, ROOT } from '../../support/clients/users.js'
 import { readPage } from '../../support/installing/doc-pages.js'
@@ -26,11 +27,11 @@ test.for([
   await queue.set({ maxAttempts: 2, retry: { delaysMs: [0] } })
   const worker = work(`on_dead=on_dead, ${options}`, hookOf(def!))
   const deaths = {
-    'job.save_checkpoint(job.attempt) or decline()': '2 2 JobDeadError: Declined: card 7',
+    'job.save_checkpoint(job.attempt) or decline()': '2 2 Declined: card 7',
     "job.fail('no such user')": '1 None JobDeadError: no such user',
     "job.nack(reason='busy')": '2 None JobDeadError: busy',
     "job.call('part', queue.prepare('decline()', max_attempts=1, kind='part'))":
-      '0 None JobDeadError: its child .* is dead',
+      '0 None JobDeadError: its child .* is dead: Declined: card 7',
     'os._exit(3)': "2 None JobDeadError: the handler's process exited with code 3",
   }
   await resultOf(queue, 'job.attempt > 1 or decline()')
@@ -51,59 +52,91 @@ test.for([
   expect(worker.stderr.match(/is done, but has no result/g)).toHaveLength(1)
 })
 
-test('on_dead hears of a death while no worker ran, and is called again after it has raised', async () => {
+test('on_dead hears once of a lost worker and of a failed chord, though no worker ran then', async () => {
   const { mq, queue, work } = await pythonScene(broker)
-  const hook = `calls = []
-def on_dead(job, error):
-    calls.append(job.id)
-    if len(calls) == 1: raise OSError('the mail server is away')
-    print(job.id, job.kind, job.tenant, job.value, job.headers.get('note'), error.__cause__.code, flush=True)`
-  const first = work('on_dead=on_dead', hook)
-  await resultOf(queue, '1')
-  first.kill('SIGTERM')
-  await first.exitCode
-  const job = await queue.add('2', { kind: 'scan', tenant: 'ann', headers: { note: 'urgent' } })
-  const other = mq.queue(queue.name).work(() => Promise.reject(Object.assign(new Error('no'), { code: 'DECLINED' })))
-  await expect(job.result()).rejects.toThrow('no')
-  await other.close()
-  const second = work('on_dead=on_dead', hook)
-  await expect.poll(() => second.stdout).toBe(`${job.id} scan ann 2 urgent DECLINED\n`)
-  expect(second.stderr).toContain('the mail server is away')
+  await queue.set({ maxAttempts: 1, ackTimeoutMs: 1_000 })
+  const lost = await queue.add(Buffer.from('scan'), { kind: 'scan', tenant: 'ann', headers: { note: 'urgent' } })
+  await fetch(`${broker.httpUrl}/v1/groups/take`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ queue: queue.name, waitMs: 20_000 }),
+  })
+  await expect(lost.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  const chord = await queue.add('sum', { after: [lost.id] })
+  await expect(chord.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  const hook = `def on_dead(job, error):
+    print(job.id, job.kind, job.tenant, repr(job.value), job.headers.get('note'), error.code, flush=True)
+    raise OSError('the mail server is away')`
+  const worker = work('on_dead=on_dead', hook)
+  const calls = `${lost.id} scan ann b'scan' urgent JOB_DEAD\n${chord.id} None None 'sum' None JOB_DEAD\n`
+  await expect.poll(() => worker.stdout).toBe(calls)
+  // An unconfirmed death would come again within this time.
+  await resultOf(mq.queue(queue.name), 'time.sleep(2.5)')
+  expect([worker.stdout, worker.stderr]).toEqual([calls, expect.stringContaining('the mail server is away')])
 })
 
-test("on_dead leaves a queue its own dead-letter topic, and ignores other queues' letters there", async () => {
-  const [own, other] = [await pythonScene(broker), await pythonScene(broker)]
-  for (const { queue } of [own, other]) await queue.set({ deadLetterTopic: 'failures' })
-  const worker = own.work('on_dead=on_dead', 'def on_dead(job, error): print(job.value, flush=True)')
-  other.work()
-  await resultOf(own.queue, '1')
-  await expect(resultOf(other.queue, '1 / 0')).rejects.toThrow('ZeroDivisionError')
-  await expect(resultOf(own.queue, '2 / 0')).rejects.toThrow('ZeroDivisionError')
-  await expect.poll(() => worker.stdout).toBe('2 / 0\n')
-  const group = await fetch(`${broker.httpUrl}/v1/groups?name=$queues/${own.queue.name}`)
-  expect(await group.json()).toMatchObject({ items: [{ deadLetterTopic: 'failures' }] })
+test('another worker calls on_dead if the first one is killed during the call', async () => {
+  const { queue, work } = await pythonScene(broker)
+  await queue.set({ ackTimeoutMs: 2_000 })
+  const hook = (end: string) => `class Declined(gomq.FailJob): code = 'DECLINED'
+def decline(): raise Declined('no')
+def on_dead(job, error): print(type(error).__name__, (error.__cause__ or error).code, flush=True); ${end}`
+  const first = work('on_dead=on_dead', hook('time.sleep(999)'))
+  await queue.add('decline()')
+  await expect.poll(() => first.stdout).toBe('Declined DECLINED\n')
+  first.kill('SIGKILL')
+  const second = work('on_dead=on_dead', hook('pass'))
+  await expect.poll(() => second.stdout).toBe('JobDeadError DECLINED\n')
 })
 
-test('on_dead works with the permissions that the reference names, and names them to a user who lacks them', async () => {
+test('a listener of Node.js hears only of the death that on_dead has not handled', async () => {
+  const { mq, queue, work } = await pythonScene(broker)
+  await queue.set({ maxAttempts: 1, ackTimeoutMs: 4_000 })
+  const heard: string[] = []
+  await using listener = mq.queue(queue.name, { kinds: { other: jobKind() } }).work({ other: () => {} })
+  listener.on('dead', ({ message }) => heard.push(message.id))
+  const hook = `def on_dead(job, error): print(job.kind, flush=True); time.sleep(999 if job.kind == 'slow' else 0.5)`
+  const worker = work('on_dead=on_dead', hook)
+  await queue.add('1 / 0', { kind: 'quick' })
+  const slow = await queue.add('1 / 0', { kind: 'slow' })
+  await expect.poll(() => heard).toContain(slow.id)
+  expect([heard, worker.stdout]).toEqual([[slow.id], expect.stringMatching(/^quick\nslow\n/)])
+})
+
+test('a slow on_dead is called once, and one that ends its process three times, also while the worker closes', async () => {
+  const { queue, work } = await pythonScene(broker)
+  await queue.set({ maxAttempts: 1, ackTimeoutMs: 1_000 })
+  const hook = `def on_dead(job, error):
+    print(job.kind, flush=True)
+    time.sleep(3) if job.kind == 'slow' else os._exit(1)
+    print('ended', flush=True)`
+  const worker = work('on_dead=on_dead, concurrency=2', hook)
+  await queue.add('1 / 0', { kind: 'slow' })
+  await expect.poll(() => worker.stdout).toContain('ended')
+  await queue.add('1 / 0', { kind: 'fatal' })
+  await expect.poll(() => worker.stdout).toContain('fatal')
+  worker.kill('SIGTERM')
+  expect([await worker.exitCode, worker.stdout]).toEqual([0, 'slow\nended\nfatal\nfatal\nfatal\n'])
+  expect(worker.stderr).toContain('its process has ended')
+})
+
+test('on_dead needs no permission beyond its queue, whose name may have a slash, and copies no payload', async () => {
   await using guarded = await BrokerProcess.start()
   await addUser(guarded.httpUrl, { ...ROOT, publish: ['#'], subscribe: ['#'], administer: ['#'] })
-  const [password, topics] = ['a long password', ['scans', 'dead/queues/scans']]
-  await addUser(guarded.httpUrl, { name: 'old', password, publish: ['scans'], subscribe: ['scans'] }, ROOT)
-  const rights = { publish: topics, subscribe: topics, administer: ['dead/queues/scans'] }
-  await addUser(guarded.httpUrl, { name: 'new', password, ...rights }, ROOT)
+  const [password, topics] = ['a long password', ['shop/scans']]
+  await addUser(guarded.httpUrl, { name: 'ann', password, publish: topics, subscribe: topics }, ROOT)
   const { start } = await pythonScene(broker)
   const worker =
-    start(`def scans(user): return gomq.connect('${guarded.httpUrl}', user=user, password='${password}').queue('scans')
+    start(`scans = gomq.connect('${guarded.httpUrl}', user='ann', password='${password}').queue('shop/scans')
 def run(job): raise gomq.FailJob('torn')
-def on_dead(job, error): print(job.kind, error, flush=True)
+def on_dead(job, error): print(job.kind, type(error).__name__, flush=True)
 if __name__ == '__main__':
-    scans('old').add(1, kind='page')
-    attempt(lambda: scans('old').work(run, on_dead=on_dead))
-    sys.stdout.flush()
-    scans('new').work(run, on_dead=on_dead)`)
-  await expect
-    .poll(() => worker.stdout)
-    .toMatch(/^GomqError NOT_AUTHORIZED .*dead\/queues\/scans.*\npage FailJob: torn\n$/)
+    scans.add(2, kind='book', after=[scans.prepare(1, kind='page')])
+    scans.work(run, on_dead=on_dead)`)
+  await expect.poll(() => worker.stdout.trim().split('\n').toSorted()).toEqual(['book JobDeadError', 'page FailJob'])
+  const authorization = `Basic ${btoa(`${ROOT.name}:${ROOT.password}`)}`
+  const groups = await fetch(`${guarded.httpUrl}/v1/groups?name=$queues/shop/scans`, { headers: { authorization } })
+  expect(await groups.json()).toMatchObject({ items: [{ deadLetterTopic: expect.stringMatching(/^\$queues\//) }] })
 })
 
 test("nack uses an attempt, and its delay replaces the queue's", async () => {

@@ -69,7 +69,7 @@ async function project() {
 def load(): print('setup')
 @contextlib.contextmanager
 def each(job): print('around'); yield
-def notify(job, error): print(str(error).split(':')[0], flush=True)`,
+def notify(job, error): print(type(error).__name__)`,
     broken: 'import no_such_library',
   }
   mkdirSync(join(cwd, 'shop'))
@@ -84,7 +84,6 @@ test('python -m gomq work serves the queues of all its modules, with its hooks, 
   const worker = command(`work shop.mails shop.bills -c 3 --timeout 60 --max-jobs 9 --close-timeout inf ${hooks}`)
   expect(await (await mails.add({ to: 'ann' }, { kind: 'send' })).result()).toBe('sent to ann')
   await expect((await bills.add({ cents: 0 }, { kind: 'bill' })).result()).rejects.toThrow('ZeroDivisionError')
-  await expect.poll(() => worker.stdout).toContain('ZeroDivisionError')
   worker.kill('SIGTERM')
   expect([await worker.exitCode, worker.stdout]).toEqual([0, 'setup\naround\naround\nZeroDivisionError\n'])
   expect(worker.stderr).toMatch(/INFO .*-mails, .*-bills starts, with processes=1 and concurrency=3.* ERROR gomq/s)

@@ -134,6 +134,7 @@ function aimsAt({ offset, delayedOffset, heldId, receipt }: Targets): Record<Ope
     purgeGroup: group,
     deleteGroup: group,
     takeMessages: queue,
+    takeDeaths: queue,
     setPolicy: { filter: '+/1', maxCount: 1 },
     deletePolicy: { filter: 'payroll/#' },
     deleteTopic: topic,

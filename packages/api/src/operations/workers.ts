@@ -37,6 +37,7 @@ import type { Defaulted, Fields, Operation } from '../operation.js'
 import { milliseconds } from '../parts/amount.js'
 import { attemptCost } from '../parts/attempt-cost.js'
 import { groupName, queueName } from '../parts/group-fields.js'
+import { jobIds } from '../parts/job-choice.js'
 import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
 import { writtenOutput } from '../parts/written-output.js'
 import { boolean, count, list, literal, nullable, object, optional, type Shape, string } from '../shape.js'
@@ -135,6 +136,8 @@ export interface SettleItem {
   readonly wholeGroup?: boolean | undefined
   /** For `returned` without `delayMs`: whether a closing worker has stopped the job. */
   readonly handOver?: boolean | undefined
+  /** Whether the worker confirms the job's death, if this outcome is one. */
+  readonly confirmsDeath?: boolean | undefined
   /** For `retry` and `dead`: why the attempt has failed. */
   readonly reason?: string | undefined
   /** With `reason` or `resultError`: the code of the error. */
@@ -173,6 +176,17 @@ export interface ReceiptAnswer {
 export interface ReceiptAnswers {
   readonly items: readonly ReceiptAnswer[]
   readonly warning?: string | undefined
+}
+
+/** A request for the unheard deaths of a queue. */
+interface DeathsInput {
+  readonly queue: string
+  readonly heard?: readonly string[] | undefined
+  readonly max?: number | undefined
+}
+
+interface DeadJobs {
+  readonly ids: readonly string[]
 }
 
 /** An item of a request that is not valid. The other items count all the same. */
@@ -248,6 +262,10 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
   handOver: oneOf(
     [true, false],
     'For `returned` without `delayMs`: whether the worker is closing, and has stopped the job. The job then keeps its place, and does not expire. If it `runsOnce`, it is dead instead.',
+  ),
+  confirmsDeath: oneOf(
+    [true, false],
+    'Whether the worker confirms it with `POST /v1/jobs/deaths` if the job of a queue dies of this outcome. If it does not within `ackTimeoutMs`, a worker is notified.',
   ),
   log,
   reason: cutText(GROUP_REASON_LENGTH_MAX, 'For `retry` and `dead`: why'),
@@ -402,6 +420,25 @@ export const settleMessages: Operation<
   input: { items: itemList(bodySchema(SETTLE_FIELDS), 'The outcomes.', settleItemOf) },
   example: '{"items": [{"receipt": ..., "outcome": "done"}]}',
   answer: { description: 'The outcomes are stored durably.', shape: RECEIPT_ANSWERS },
+}
+
+export const takeDeaths: Operation<DeathsInput, DeadJobs, Defaulted<DeathsInput, 'max'>> = {
+  method: 'POST',
+  path: '/v1/jobs/deaths',
+  permission: 'subscribe',
+  summary:
+    'Leases the deaths in a queue that no worker has heard of, and confirms earlier ones. A death comes again unless it is confirmed within `ackTimeoutMs`.',
+  input: {
+    queue: required(queueName('The queue.')),
+    heard: jobIds(TAKE_MESSAGES_MAX, 'The ids of the jobs whose deaths the worker has handled.'),
+    max: withDefault(wholeNumber(0, TAKE_MESSAGES_MAX, 'Maximum number of deaths.'), 1),
+  },
+  example: '{"queue": ..., "heard": [...], "max": 10}',
+  answer: {
+    description: 'It does not wait for a death.',
+    shape: object<DeadJobs>({ ids: list(string(), 'The ids of dead jobs, the first to die first.') }),
+  },
+  problems: [403, 404],
 }
 
 function settleItemOf(value: unknown): SettleItem {

@@ -7,6 +7,7 @@ const EXCEPTIONS: { readonly [Name in OperationName]?: (input: InputOf<Name>) =>
   eraseMessages: () => true,
   settleMessages: () => true,
   suspendJob: () => true,
+  takeDeaths: () => true,
   // Consumers would get messages a second time.
   seekGroup: () => false,
   // The new password would take the place of the old one that is kept.

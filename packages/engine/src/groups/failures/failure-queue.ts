@@ -19,6 +19,8 @@ export interface Failure extends Cause {
   readonly lacksRoom?: boolean
   /** Such a worker does not conclude from the attempt's number that the message is dead. */
   readonly isOverHttp?: boolean
+  /** Called if the message is dying of this failure, before a record says so. */
+  readonly onDying?: (() => void) | undefined
   /** Whether there is no further attempt. */
   readonly isFinal: boolean
   /** Milliseconds from {@link atMs} until the next attempt; null: according to the settings. */

@@ -59,6 +59,8 @@ export interface OutcomeReport {
   readonly written?: number | undefined
   /** What the attempt has cost in all. */
   readonly cost?: number | undefined
+  /** Called if the message is dying of this outcome. */
+  readonly onDying?: (() => void) | undefined
 }
 
 /** The worker that sends a receipt. */
@@ -409,7 +411,8 @@ export class HttpLeases {
       const { httpWorker, dispatchId } = lease
       // Its permissions decide whether a dead letter may have the reason.
       httpWorker.connection.identity = holder.identity
-      const settled = { requestId: 0, messages: [dispatchId, offset, offset + 1], results: report.results }
+      const { results, onDying } = report
+      const settled = { requestId: 0, messages: [dispatchId, offset, offset + 1], results, onDying }
       this.#port.outcomeHandler.settle(httpWorker, this.#outcomeOf(lease, report.outcome), settled, nowMs, onNoted)
       this.#end(lease, said, nowMs)
       return undefined

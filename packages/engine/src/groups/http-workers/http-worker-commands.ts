@@ -24,10 +24,14 @@ import { parseReceipt, type Receipt, receiptText } from './receipt.js'
 import { RepeatedTakes } from './repeated-takes.js'
 
 /** The outcome of one message, as a worker reports it. */
-export interface Settlement extends Omit<OutcomeFields, 'isUnstarted'>, Omit<OutcomeReport, 'outcome' | 'results'> {
+export interface Settlement
+  extends Omit<OutcomeFields, 'isUnstarted'>,
+    Omit<OutcomeReport, 'outcome' | 'results' | 'onDying'> {
   readonly receipt: string
   /** For `returned` without a delay: the worker is closing, and has stopped the handler. */
   readonly handOver?: boolean | undefined
+  /** If the job dies of this outcome, its death is unheard until a worker confirms it. */
+  readonly confirmsDeath?: boolean | undefined
   /** The result of a job, or why it has none. Ignored for other messages, and for other outcomes than `done`. */
   readonly result: PackedResult | null
   /** Lines for the log of a job. */
@@ -41,6 +45,11 @@ export type ReceiptErrors = readonly (GomqError | undefined)[]
 interface JobReporter {
   setProgress(group: string, offset: number, value: Uint8Array): void
   addLines(group: string, offset: number, lines: readonly string[]): void
+}
+
+/** Keeps a death from the other workers of its queue for a while. */
+interface DeathLeases {
+  lease(group: string, offset: number): void
 }
 
 /** Handles one receipt. Must call `onNoted` when the group's next record has the change. */
@@ -60,16 +69,24 @@ export class HttpWorkerCommands {
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
   readonly #reports: JobReporter
+  readonly #deaths: DeathLeases
   readonly #repeats: RepeatedTakes
   /** For each request without an answer, the function that ends it with an error. */
   readonly #open = new Set<(error: GomqError) => void>()
   #isStopped = false
 
-  constructor(context: EngineContext, groups: ConsumerGroups, reports: JobReporter, reads: LogReads) {
+  constructor(
+    context: EngineContext,
+    groups: ConsumerGroups,
+    reports: JobReporter,
+    deaths: DeathLeases,
+    reads: LogReads,
+  ) {
     this.#repeats = new RepeatedTakes(context, reads)
     this.#context = context
     this.#groups = groups
     this.#reports = reports
+    this.#deaths = deaths
   }
 
   /**
@@ -205,12 +222,17 @@ export class HttpWorkerCommands {
       if (log !== undefined && coordinator.httpLeases.findToExtend(receipt, holder))
         this.#reports.addLines(coordinator.name, receipt.offset, log)
       if (result && jobPort.changes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
-      const report = { outcome, mayBeLate, written, cost, results: result && [result] }
+      const onDying = item.confirmsDeath ? () => this.#awaitConfirmation(coordinator, receipt) : undefined
+      const report = { outcome, mayBeLate, written, cost, results: result && [result], onDying }
       return coordinator.httpLeases.settle(receipt, report, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)
     const pauses = items.some((item) => item.pauses != null)
     this.#forEach(worker.principal, receipts, step, (errors) => then(mustRepeat ? resultWaits() : errors), { pauses })
+  }
+
+  #awaitConfirmation({ name, messages }: GroupCoordinator, { offset }: Receipt): void {
+    if (messages.abandonDying(offset, offset + 1).length > 0) this.#deaths.lease(name, offset)
   }
 
   /**

@@ -1,10 +1,11 @@
 import type { DeathreqPacket } from '@gomq/protocol'
 import { GomqError, PacketType } from '@gomq/protocol'
+import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connections/connection.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort, Worker } from '../../groups/group-port.js'
-import { GROUP_SILENCE_MS_MIN } from '../../limits.js'
+import { GROUP_SILENCE_MS_MIN, UNHEARD_DEATHS_MAX } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { Timed } from '../../time/timed.js'
 import type { JobReports } from './job-reports.js'
@@ -31,7 +32,8 @@ interface Notice {
 }
 
 /**
- * Handles DEATHREQ: notifies one worker of each job that has died without a worker. A queue has one notice at a time.
+ * Notifies one worker of each death that no worker has heard of. Workers with a connection send DEATHREQ, and a queue
+ * has one notice for them at a time. HTTP workers lease single deaths. A new leader knows neither, and notifies again.
  */
 export class DeathNotices implements Timed {
   nextDeadlineMs: number | undefined
@@ -42,6 +44,8 @@ export class DeathNotices implements Timed {
   readonly #listening = new WeakSet<Worker>()
   /** By the members, so that a later queue of the same name has none. */
   readonly #notices = new WeakMap<Queue['members'], Notice>()
+  /** By offset, the oldest first: until when an HTTP worker has a death to itself. */
+  readonly #leases = new Map<number, number>()
   /** The groups that may have something to tell. */
   readonly #due = new Set<string>()
 
@@ -62,6 +66,43 @@ export class DeathNotices implements Timed {
     if (notice?.member === member && isListening && notice.connection === connection) this.#store(queue, notice.offsets)
     else if (notice?.member === member) this.#notices.delete(queue.members)
     this.review(queue.name)
+  }
+
+  /**
+   * For an HTTP worker: confirms the deaths of the jobs in `heard`, and leases further ones. It does not wait for the
+   * confirmation to commit, because a lost one only repeats a notice.
+   * @returns the ids of at most `countMax` dead jobs
+   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
+   */
+  take(principal: Principal, name: string, heard: readonly string[], countMax: number, nowMs: number): string[] {
+    const { state, jobs, queue, delivery } = this.#context
+    const group = state.groups.get(name)
+    if (group === undefined || !maySeeGroup(principal, group.settings.filters)) throw noSuchGroup(name)
+    checkWorksIn(principal, group)
+    delivery.nowMs = nowMs
+    const unheard = state.unheardDeaths.of(name)
+    if (unheard === undefined) return []
+    const confirmed = heard.flatMap((id) => {
+      const rowId = state.jobs.rowIdOf(id)
+      const offset = rowId === undefined ? undefined : jobs.committed(rowId)?.offset
+      return offset !== undefined && unheard.has(offset) ? [offset] : []
+    })
+    for (const offset of confirmed) this.lease(name, offset)
+    const { dead, gone } = this.#unleased(name, countMax, nowMs)
+    for (const offset of [...gone, ...dead.map((job) => job.offset)]) this.lease(name, offset)
+    const offsets = [...confirmed, ...gone]
+    if (offsets.length > 0)
+      queue.appendControl([{ kind: 'deathsHeard', name, offsets }], nowMs, () => {
+        for (const offset of offsets) this.#leases.delete(offset)
+      })
+    return dead.map(({ rowId }) => state.jobs.idOf(rowId)!)
+  }
+
+  /** Keeps a death from other workers, for as long as a worker has to confirm it. */
+  lease(group: string, offset: number): void {
+    this.#leases.delete(offset)
+    this.#leases.set(offset, this.#dueMsOf(group, this.#context.delivery.nowMs))
+    if (this.#leases.size > UNHEARD_DEATHS_MAX) this.#leases.delete(this.#leases.keys().next().value!)
   }
 
   /** Must be called when the death of a group's messages has committed. */
@@ -90,29 +131,43 @@ export class DeathNotices implements Timed {
     const notice = this.#notices.get(queue.members)
     if (notice && nowMs < notice.untilMs && (notice.member === undefined || queue.members.has(notice.member)))
       return true
-    const { state, jobs } = this.#context
-    const unheard = state.unheardDeaths.of(queue.name)
+    const unheard = this.#context.state.unheardDeaths.of(queue.name)
     const listeners = unheard ? [...queue.members].filter((each) => this.#listening.has(each)) : []
     const member = listeners.find(({ isSilent }) => !isSilent)
     if (member === undefined) return listeners.length > 0
+    const { dead, gone, hasLeased } = this.#unleased(queue.name, PAGE_JOBS, nowMs)
+    if (dead.length > 0) this.#notify(queue, member, dead, nowMs)
+    else if (gone.length > 0) this.#store(queue, gone)
+    return dead.length > 0 || hasLeased
+  }
+
+  /** The first unheard deaths that no HTTP worker has, and the offsets among them that are no deaths any more. */
+  #unleased(name: string, countMax: number, nowMs: number): { dead: JobRow[]; gone: number[]; hasLeased: boolean } {
+    const { state, jobs } = this.#context
     const [dead, gone]: [JobRow[], number[]] = [[], []]
-    for (const offset of unheard!) {
+    let hasLeased = false
+    for (const offset of state.unheardDeaths.of(name)!) {
+      if (dead.length === countMax) break
+      const isLeased = nowMs < (this.#leases.get(offset) ?? 0)
+      hasLeased ||= isLeased
+      if (isLeased) continue
       const row = jobs.committed(state.jobs.rowIdAt(offset))
       // A job that an update has requeued has another message, and this death is over.
       const job = row?.offset === offset ? row : undefined
-      if (job?.stage === 'dead' && dead.push(job) === PAGE_JOBS) break
-      if (job?.stage !== 'dead' && job?.stage !== 'queued') gone.push(offset)
+      if (job?.stage === 'dead') dead.push(job)
+      else if (job?.stage !== 'queued') gone.push(offset)
     }
-    if (dead.length > 0) this.#notify(queue, member, dead, nowMs)
-    else if (gone.length > 0) this.#store(queue, gone)
-    return dead.length > 0
+    return { dead, gone, hasLeased }
+  }
+
+  /** Until when a worker must confirm a death that it gets now. */
+  #dueMsOf(name: string, nowMs: number): number {
+    return nowMs + Math.max(this.#context.state.groups.get(name)!.settings.ackTimeoutMs, GROUP_SILENCE_MS_MIN)
   }
 
   #notify(queue: Queue, member: Worker, dead: readonly JobRow[], nowMs: number): void {
     const { connection, id: subscriptionId } = member
-    const untilMs =
-      nowMs + Math.max(this.#context.state.groups.get(queue.name)!.settings.ackTimeoutMs, GROUP_SILENCE_MS_MIN)
-    const notice: Notice = { member, untilMs, offsets: [] }
+    const notice: Notice = { member, untilMs: this.#dueMsOf(queue.name, nowMs), offsets: [] }
     this.#notices.set(queue.members, notice)
     this.#reports.describe(new Principal(this.#context.authorizer, connection.identity), dead, (jobs) => {
       const isMember = this.#groups.membershipOf(connection, subscriptionId)?.member === member

@@ -36,7 +36,7 @@ const RESULT_WARNING =
 export function httpWorkerHandlers(
   broker: Broker,
   messageBytesMax: number,
-): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages' | 'suspendJob'> {
+): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages' | 'suspendJob' | 'takeDeaths'> {
   return {
     takeMessages: async ({ name: group, queue, kinds, max, prefetch, waitMs, leaseMs, graceMs, host, pid }, caller) => {
       const name = groupNamedBy({ queue, group }, 'name')
@@ -100,6 +100,10 @@ export function httpWorkerHandlers(
       })
       const warning = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields`
       return progress === bytes ? answers : { ...answers, warning }
+    },
+    takeDeaths: async ({ queue, heard = [], max }, caller) => {
+      const [name, { principal }] = [groupNamedBy({ queue }, 'name'), workerOf(caller)]
+      return { ids: await broker.command(({ deaths }, nowMs) => deaths.take(principal, name, heard, max, nowMs)) }
     },
     suspendJob: async (input, caller) => {
       const { receipt, checkpoint, sequence, exclusive, cost } = input
@@ -215,6 +219,7 @@ function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | In
       lacksRoom: item.lacksRoom,
       mayBeLate: item.late,
       handOver,
+      confirmsDeath: item.confirmsDeath,
       written: item.sequence,
       pauses,
       log: item.log,

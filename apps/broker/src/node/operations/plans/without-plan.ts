@@ -32,6 +32,7 @@ export const WITHOUT_PLAN: Readonly<Partial<Record<OperationName, string>>> = {
   extendLeases: OF_WORKER,
   settleMessages: OF_WORKER,
   suspendJob: OF_WORKER,
+  takeDeaths: OF_WORKER,
   writeJobOutput: OF_WORKER,
   resumeJobSteps: OF_WORKER,
   storeJobStep: OF_WORKER,

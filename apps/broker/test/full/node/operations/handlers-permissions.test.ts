@@ -189,6 +189,7 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
       packet: ofQueue('remove', inStates('done')),
     },
     takeMessages: readsGroup,
+    takeDeaths: { input: { queue: 'orders/mail' }, outcomes: [NO, NO, GROUP] },
     extendLeases: { input: { receipts: ['a'] }, outcomes: ALL },
     settleMessages: { input: { items: [{ receipt: 'a', outcome: 'done' }] }, outcomes: ALL },
     getNextDelayed: { outcomes: ALL },

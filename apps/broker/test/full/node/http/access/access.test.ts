@@ -63,6 +63,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'PUT /v1/jobs/update': { body: { queue: 'q', name: 'n', body: 'new' }, before: queueJobAdded },
   'PUT /v1/jobs/complete': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
   'POST /v1/jobs/suspend': { body: { receipt: 'a', after: [] } },
+  'POST /v1/jobs/deaths': { body: { queue: 'q' }, before: queueJobAdded },
   'PUT /v1/jobs/run': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
   // The job is not dead, but the broker checks the right first.
   'PUT /v1/jobs/retry': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
@@ -159,7 +160,7 @@ const OF_ANOTHER =
   /^(DELETE \/v1\/(clients|sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens)|(\w+ \/v1\/jobs.*))$/
 /** A group, and a job that is asked for by its name, look missing to users who may not see their topics. */
 const HIDDEN =
-  /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|chunks|complete|output|steps|steps\/resume|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
+  /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|chunks|complete|deaths|output|steps|steps\/resume|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
 /** These check the right for each item, and answer for each; see `http-worker-handlers.test.ts`. */
 const BY_ITEM = /^POST \/v1\/groups\/(extend|settle)$/
 /** Only a valid receipt names the queue whose right it needs; see `queue-handlers.test.ts`. */
