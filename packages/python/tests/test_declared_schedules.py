@@ -80,6 +80,13 @@ class DeploymentTest(unittest.TestCase):
         self.start(report=FOUR)
         self.assertEqual(self.stored(), {'report': FOUR})
 
+    def test_a_rollback_keeps_the_order_of_the_deployments_that_it_undoes(self):
+        old, *_ = self.start(report=TWO), self.start(report=THREE), self.start(report=FOUR)
+        self.run_rounds(4, old)
+        self.start(report=FOUR)
+        self.start(report=THREE)
+        self.assertEqual(self.stored(), {'report': FOUR})
+
     @mock.patch('gomq._declared_schedules._LINEAGE_MAX', 2)
     def test_running_workers_keep_their_order_when_the_schedule_forgets_it(self):
         old, _, new = self.start(report=TWO), self.start(report=THREE), self.start(report=FOUR)

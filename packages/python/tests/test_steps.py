@@ -202,7 +202,7 @@ class Errors(unittest.TestCase):
 
     def test_a_caught_error_keeps_its_plain_attributes_but_not_the_largest_of_too_many(self):
         error, kept = ValueError(DAY), {'code': 402, 'body': {'why': [None]}, 'note': 'x' * 1000}
-        vars(error).update(page='x' * 1100, pair=(1, 2), ratio=float('nan'), due=DAY, **kept)
+        vars(error).update(html='x' * 1100, pair=(1, 2), ratio=float('nan'), due=DAY, **kept)
         again = self.again(error)
         self.assertEqual((vars(again), str(again)), (kept, str(error)))
 
