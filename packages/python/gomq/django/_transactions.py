@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections import deque
 from collections.abc import Callable, Mapping
+from functools import partial
 from typing import Any
 
 from asgiref.sync import AsyncToSync, sync_to_async
@@ -29,25 +30,31 @@ def add_on_commit(
     """Returns the jobs that the commit will add, and calls `then` after it. None if no transaction is open."""
     if not (waiting := _in_transaction()):
         return None
-    pending, table = Pending(transport, timeout, request), Table(waiting[0].alias)
-    # No row can commit with two databases at once, and the jobs of a test must never reach a worker.
-    may_have_row = len(waiting) == 1 and transport.stand_in() is None
-    if has_row := may_have_row and table.exists():
-        table.insert(pending.row)
-    elif may_have_row:
-        warn_once(
-            f'the database {waiting[0].alias!r} has no outbox, so a commit can lose its jobs; '
-            "add 'gomq.django' to INSTALLED_APPS, and run manage.py migrate"
-        )
+    pending = Pending(transport, timeout, request)
+    table: Table | None = None
+
+    def insert(connection: Any) -> None:
+        nonlocal table
+        # The jobs of a test must never reach a worker.
+        if transport.stand_in() is not None:
+            return
+        if Table(connection.alias).exists():
+            table = Table(connection.alias)
+            table.insert(pending.row)
+        else:
+            warn_once(
+                f'the database {connection.alias!r} has no outbox, so a commit can lose its jobs; '
+                "add 'gomq.django' to INSTALLED_APPS, and run manage.py migrate"
+            )
 
     def send() -> None:
-        if has_row:
-            send_committed(table, pending)
-        else:
+        if table is None:
             _send_without_row(pending, timeout)
+        else:
+            send_committed(table, pending)
         then()
 
-    _after_all(waiting, lambda connection, callback: connection.on_commit(callback), send)
+    _with_last_commit(waiting, insert, send)
     return pending.handles
 
 
@@ -58,7 +65,7 @@ class Transactions:
         if not any(map(is_in_test_case, waiting := _in_transaction())):
             return add_on_commit(transport, timeout, request)
         pending = Pending(transport, timeout, request)
-        _after_all(waiting, on_release, lambda: _send_without_row(pending, timeout))
+        _after_all_released(waiting, lambda: _send_without_row(pending, timeout))
         return pending.handles
 
     async def add_async(
@@ -72,9 +79,28 @@ class Transactions:
         return handles
 
 
-def _after_all(
-    waiting: list[Any], register: Callable[[Any, Callable[[], None]], None], then: Callable[[], None]
-) -> None:
+def _with_last_commit(waiting: list[Any], inside: Callable[[Any], None], after: Callable[[], None]) -> None:
+    """Calls `inside` in the last open transaction once all others have committed, and `after` when that has too."""
+    callbacks: dict[Any, Callable[[], None]] = {}
+
+    def handle_commit(connection: Any) -> None:
+        del callbacks[connection]
+        if not callbacks:
+            after()
+        elif len(callbacks) == 1:
+            [(last, callback)] = callbacks.items()
+            # A rollback, even to a savepoint, has dropped the callback.
+            if not last.needs_rollback and any(each[1] is callback for each in last.run_on_commit):
+                inside(last)
+
+    if len(waiting) == 1:
+        inside(waiting[0])
+    for connection in waiting:
+        callbacks[connection] = partial(handle_commit, connection)
+        connection.on_commit(callbacks[connection])
+
+
+def _after_all_released(waiting: list[Any], then: Callable[[], None]) -> None:
     left = list(waiting)
 
     def handle_end() -> None:
@@ -83,7 +109,7 @@ def _after_all(
             then()
 
     for connection in waiting:
-        register(connection, handle_end)
+        on_release(connection, handle_end)
 
 
 def _send_without_row(pending: Pending, timeout: float) -> None:

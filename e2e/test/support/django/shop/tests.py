@@ -290,6 +290,21 @@ class Transactions(TestCase):
         result.refresh()
         self.assertEqual(self.enqueued, [result])
 
+    def test_the_row_commits_with_the_last_of_two_databases(self):
+        with transaction.atomic('other'):
+            with transaction.atomic():
+                result = tasks.echo.enqueue(7)
+            # As if the process had died before its callbacks.
+            transaction.get_connection('other').run_on_commit.clear()
+        self.assertEqual(finished(result).return_value, [[7], {}])
+
+    def test_a_savepoint_that_is_rolled_back_in_the_last_database_gets_no_row(self):
+        with transaction.atomic('other'):
+            with transaction.atomic(), contextlib.suppress(KeyError), transaction.atomic('other'):
+                result = idle.enqueue()
+                raise KeyError
+            self.assertFalse(OutboxRow.objects.using('other').filter(id=result.id).exists())
+
     def test_async_code_inside_a_transaction_waits_too(self):
         with transaction.atomic():
             result = async_to_sync(idle.aenqueue)()
