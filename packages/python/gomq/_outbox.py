@@ -43,21 +43,36 @@ class Row:
 class Table(Protocol):
     """The outbox of one database."""
 
+    @property
+    def has_one_lock(self) -> bool:
+        """Whether a write locks the whole database for other processes, as in a file of SQLite."""
+
     def find(self, ids: Collection[str]) -> list[Row]:
         """The rows with these ids."""
 
     def due(self, time: float, queues: Collection[str] | None) -> list[Row]:
         """A batch of the rows that are due at this time, the oldest first. Without `queues`, those of all queues."""
 
-    def replace(self, row: Row, send: Callable[[], list[Row]]) -> None:
-        """In one transaction, deletes the row, then calls `send`, and inserts what that returns.
+    def delete(self, ids: Collection[str]) -> None:
+        """Deletes the rows with these ids, in one statement."""
 
-        So a database that could not forget the row never sends it. Does nothing if the row is gone, has another
-        `due_at`, or is locked by another process.
-        """
+    def replace(self, row: Row, others: Collection[Row]) -> bool:
+        """Does so in one transaction. Returns False instead if the row is gone, or has another `due_at`."""
+
+    def wait_for(self, call: Callable[[], _Answer]) -> _Answer:
+        """Makes a slow call without holding up the event loop that uses the table."""
 
     def apart(self, work: Callable[[Table], _Answer]) -> _Answer:
         """Lets any thread without an event loop use the table, and leaves no connection open for that thread."""
+
+
+@dataclass(frozen=True)
+class Sent:
+    """A row whose jobs the broker has stored, and the notes that will replace it."""
+
+    table: Table
+    row: Row
+    notes: list[Row]
 
 
 class Framework(Protocol):
@@ -75,6 +90,8 @@ class Framework(Protocol):
 frameworks: list[Framework] = []
 # The tables that the workers of this process sweep.
 tables: list[Table] = []
+# The rows that this process has sent and will soon delete, by their ids.
+sent_rows: dict[str, Sent] = {}
 # A row names only its queue. This has the client of each queue that the process knows.
 transports: weakref.WeakValueDictionary[str, Transport] = weakref.WeakValueDictionary()
 
@@ -91,7 +108,10 @@ def job_id(row_id: str, index: int) -> str:
 
 def rows_of(table: Table, ids: Collection[str]) -> dict[str, Row]:
     """For each of these jobs that has one: the row that will add it, or the note that it was a duplicate."""
-    rows = {row.id: row for row in table.find({*ids, *(job_id(id, 0) for id in ids)})} if ids else {}
+    wanted = {*ids, *(job_id(id, 0) for id in ids)}
+    notes = {id: sent.notes for id in wanted if (sent := sent_rows.get(id))}
+    found = table.find(wanted) if wanted else []
+    rows = {row.id: row for each in found for row in notes.get(each.id, [each])}
     unsent = {id: row for id in ids if (row := rows.get(job_id(id, 0))) and row.request}
     return unsent | {id: rows[id] for id in ids if id in rows}
 

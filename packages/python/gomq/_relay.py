@@ -1,7 +1,7 @@
 """Sends the rows of an outbox: after their commit, and in sweeps.
 
 A row is gone only after the broker has stored its jobs. Its id is the idempotency key of its request, so sending it
-twice adds them once.
+twice adds them once. That is why no row is locked while it is sent, and several processes may send it at once.
 """
 
 from __future__ import annotations
@@ -33,13 +33,14 @@ from ._outbox import (
     transports,
 )
 from ._pending import Pending
+from ._sent_rows import delete_sent, delete_waiting
 from ._transport import Transport, is_busy, log
 from ._values import encode
 
-# How long a commit and a sweep wait for the broker. SQLite's writers wait meanwhile, by default for five seconds.
+# How long a commit and a sweep wait for the broker.
 _COMMIT_PATIENCE_SECONDS = 1
 _SWEEP_PATIENCE_SECONDS = 3
-# SQLite's writers try again each tenth of a second, so this pause between two batches lets them in.
+# Between two batches, so that a backlog leaves the database some time for the application.
 _PAUSE_SECONDS = 0.15
 # The cause of a refusal may pass: a full broker, or a sender without the permission.
 _SET_ASIDE_SECONDS_MAX = 60
@@ -133,13 +134,13 @@ def _sweep(table: Table, queues: Collection[str] | None, transport_of: Callable[
 
     def send_batch(own: Table) -> bool:
         rows = own.due(time.time(), queues)
+        if rows:
+            # No row has the empty id. A read-only copy refuses even that, and so sends no row that it could not delete.
+            own.delete(['', *(row.id for row in rows if not row.request)])
         away: set[Transport] = set()
         for row in rows:
-            if not row.request:
-                own.replace(row, list)
-            elif (transport := transport_of(row.queue)) not in away:
+            if row.request and (transport := transport_of(row.queue)) not in away:
                 try:
-                    _check_return(transport, row)
                     _relay(own, transport, row, _SWEEP_PATIENCE_SECONDS)
                 except UnavailableError:
                     away.add(transport)
@@ -153,58 +154,51 @@ def _sweep(table: Table, queues: Collection[str] | None, transport_of: Callable[
         _failing.add(table)
         return False
     _failing.discard(table)
+    if has_more:
+        delete_waiting()
     return has_more
 
 
-def _check_return(transport: Transport, row: Row) -> None:
-    """Raises UnavailableError if the broker is still away, so that an outage holds no lock of the database."""
-    try:
-        if transport.is_failing:
-            transport.request('GET', 'jobs', {'id': row.id}, patience=_SWEEP_PATIENCE_SECONDS, gives_up=lambda: True)
-    except UnavailableError:
-        raise
-    except GomqError:
-        pass
-
-
 def _relay(table: Table, transport: Transport, row: Row, patience: float) -> Sequence[Mapping[str, Any]]:
-    """Returns the broker's answer for each job; none unless this call has stored them. Raises UnavailableError."""
+    """Returns the broker's answer for each job; none unless this call has sent them. Raises UnavailableError."""
     try:
         request = json.loads(row.request)
     except ValueError as error:
-        refused = _set_aside(row, error)
-        table.replace(row, lambda: [refused])
+        _set_aside(table, row, error)
         return []
-    children = rows_of(table, children_of(request))
+    children = rows_of(table, {row.id, *children_of(request)})
+    # The row has been rolled back, or sent.
+    if not ((stored := children.pop(row.id, None)) and stored.request):
+        return []
+    if any(child.request and not child.refusal for child in children.values()):
+        table.replace(row, [replace(row, due_at=time.time() + SWEEP_SECONDS)])
+        return []
     follow_duplicates(request, {id: child.duplicate_of for id, child in children.items()})
-    added: list[Mapping[str, Any]] = []
 
-    def send() -> list[Row]:
-        if any(child.request and not child.refusal for child in children.values()):
-            return [replace(row, due_at=time.time() + SWEEP_SECONDS)]
-        try:
-            answer = transport.request(
-                'POST', path_of(request), encode(request), key=row.id, patience=patience, gives_up=lambda: True
-            )
-        except GomqError as error:
-            if isinstance(error, UnavailableError) or is_busy(error):
-                raise UnavailableError(error.message, 'UNAVAILABLE') from error
-            return [_set_aside(row, error)]
-        added.extend(jobs_in(answer))
-        if 'warning' in added[0]:
-            log.warning('%s', added[0]['warning'])
-        return [
-            Row(id, row.queue, '', time.time() + _NOTE_SECONDS, duplicate_of=each['id'])
-            for index, each in enumerate(added)
-            if each['id'] != (id := job_id(row.id, index))
-        ]
+    def send() -> Any:
+        path, body = path_of(request), encode(request)
+        return transport.request('POST', path, body, key=row.id, patience=patience, gives_up=lambda: True)
 
-    table.replace(row, send)
+    try:
+        added = jobs_in(table.wait_for(send))
+    except GomqError as error:
+        if isinstance(error, UnavailableError) or is_busy(error):
+            raise UnavailableError(error.message, 'UNAVAILABLE') from error
+        _set_aside(table, row, error)
+        return []
+    if 'warning' in added[0]:
+        log.warning('%s', added[0]['warning'])
+    notes = [
+        Row(id, row.queue, '', time.time() + _NOTE_SECONDS, duplicate_of=each['id'])
+        for index, each in enumerate(added)
+        if each['id'] != (id := job_id(row.id, index))
+    ]
+    delete_sent(table, row, notes)
     return added
 
 
-def _set_aside(row: Row, error: Exception) -> Row:
-    if not row.refusal:
-        log.error('the job %s of the queue %s is set aside in %s: %s', row.id, row.queue, TABLE_NAME, error)
+def _set_aside(table: Table, row: Row, error: Exception) -> None:
     # After a fixed time, the same process would always be the first to try.
-    return replace(row, due_at=time.time() + _SET_ASIDE_SECONDS_MAX * random.uniform(0.6, 1), refusal=str(error))
+    due_at = time.time() + _SET_ASIDE_SECONDS_MAX * random.uniform(0.6, 1)
+    if table.replace(row, [replace(row, due_at=due_at, refusal=str(error))]) and not row.refusal:
+        log.error('the job %s of the queue %s is set aside in %s: %s', row.id, row.queue, TABLE_NAME, error)

@@ -90,6 +90,9 @@ class _Rows:
 
     def __init__(self, engine: sa.Engine, table: sa.Table) -> None:
         self._engine, self._table = engine, table
+        # These are the pools of a database in memory.
+        is_private = isinstance(engine.pool, sa.StaticPool | sa.SingletonThreadPool)
+        self.has_one_lock = engine.dialect.name == 'sqlite' and not is_private
 
     def find(self, ids: Collection[str]) -> list[Row]:
         return self._read(self._table.select().where(self._table.c.id.in_(ids)))
@@ -99,21 +102,24 @@ class _Rows:
         query = self._table.select().where(column.due_at <= time).order_by(column.due_at).limit(BATCH_ROWS_MAX)
         return self._read(query if queues is None else query.where(column.queue.in_(queues)))
 
-    def replace(self, row: Row, send: Callable[[], list[Row]]) -> None:
+    def delete(self, ids: Collection[str]) -> None:
+        with self._engine.begin() as connection:
+            connection.execute(self._table.delete().where(self._table.c.id.in_(ids)))
+
+    def replace(self, row: Row, others: Collection[Row]) -> bool:
         table, dialect = self._table, self._engine.dialect
         same = sa.and_(table.c.id == row.id, table.c.due_at == row.due_at)
         with self._engine.connect() as connection:
             if connection._is_autocommit_isolation():
                 level: Any = 'SERIALIZABLE' if dialect.name == 'sqlite' else 'READ COMMITTED'
                 connection.execution_options(isolation_level=level)
-            lock = sa.select(table.c.id).where(same).with_for_update(skip_locked=True)
-            # After a read, SQLite would not wait for its lock.
-            if dialect.name != 'sqlite' and not connection.execute(lock).first():
-                return
-            if connection.execute(table.delete().where(same)).rowcount:
-                for each in await_only(asyncio.to_thread(send)) if dialect.is_async else send():
-                    connection.execute(table.insert(), vars(each))
+            if is_same := bool(connection.execute(table.delete().where(same)).rowcount):
+                connection.execute(table.insert(), [vars(each) for each in others])
                 connection.commit()
+        return is_same
+
+    def wait_for(self, call: Callable[[], _Result]) -> _Result:
+        return await_only(asyncio.to_thread(call)) if self._engine.dialect.is_async else call()
 
     def apart(self, work: Callable[[Table], _Result]) -> _Result:
         """An async connection belongs to the event loop that opened it, so this call gets a pool of its own."""

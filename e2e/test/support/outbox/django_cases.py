@@ -5,6 +5,8 @@ import contextlib
 import contextvars
 import os
 import shutil
+import subprocess
+import sys
 import time
 import unittest
 from unittest import mock
@@ -17,10 +19,12 @@ from django.core.management import call_command
 from django.db import connections, transaction
 from django.tasks import task
 from django.tasks.exceptions import TaskResultDoesNotExist
-from outages import lost_answers, outage, settle, until, without_catching_up
+from django.test.utils import CaptureQueriesContext
+from outages import lost_answers, outage, settle, until, without_catching_up, without_deleting, writing_meanwhile
 
 import gomq
 from gomq._relay import _sweep, sweeping
+from gomq._sent_rows import delete_waiting
 from gomq.django._table import Table
 
 MAIN, COPY = (os.path.join(os.environ['FOLDER'], name) for name in ('main.db', 'copy.db'))
@@ -65,10 +69,12 @@ def ids():
 def sweep(alias='default'):
     time.sleep(0.2)
     _sweep(Table(alias), None, lambda _: queue._transport)
+    delete_waiting()
 
 
 class Case(unittest.TestCase):
     def setUp(self):
+        delete_waiting()
         rows.all().delete()
         settle()
         queue.remove(states=['queued', 'blocked', 'done', 'cancelled', 'dead'])
@@ -121,14 +127,6 @@ class LeftRows(Case):
             rows.filter(id=mail.enqueue().id).delete()
         self.assertEqual(ids(), [])
 
-    def test_a_sweep_locks_no_row_during_an_outage(self):
-        with without_catching_up(), outage():
-            with transaction.atomic():
-                mail.enqueue()
-            with mock.patch.object(Table, 'replace') as replace:
-                sweep()
-        replace.assert_not_called()
-
     def test_a_damaged_row_holds_up_no_other(self):
         rows.create(id='0' * 24, queue='default', request='{', due_at=0)
         with without_catching_up(), outage(), transaction.atomic():
@@ -136,6 +134,51 @@ class LeftRows(Case):
         sweep()
         self.assertEqual(ids(), [job.id])
         self.assertNotEqual(rows.get().refusal, '')
+
+
+class Locks(Case):
+    def test_no_lock_is_held_while_a_commit_or_a_sweep_waits_for_the_broker(self):
+        with without_catching_up(), without_deleting(), writing_meanwhile(MAIN):
+            with transaction.atomic():
+                jobs = [mail.enqueue(), mail.enqueue()]
+                transaction.get_connection().run_on_commit.pop()
+            self.assertEqual(ids(), [jobs[0].id])
+            sweep()
+        self.assertEqual((ids(), rows.count()), ([job.id for job in jobs], 0))
+
+    def test_a_commit_writes_nothing_more_and_its_rows_are_deleted_together(self):
+        with without_catching_up(), without_deleting(), CaptureQueriesContext(connections['default']) as queries:
+            with transaction.atomic():
+                first, _, duplicate = (mail.using(unique=name).enqueue() for name in 'aba')
+                parent = last.using(after=[first, duplicate]).enqueue()
+            self.assertEqual((len(ids()), ids()[-1], unsent.count()), (3, parent.id, 4))
+            delete_waiting()
+        # The second one makes room for the duplicate's note.
+        self.assertEqual(sum(each['sql'].startswith('DELETE') for each in queries), 2)
+        self.assertEqual(rows.get().duplicate_of, first.id)
+
+    def test_sent_rows_are_deleted_without_a_sweep(self):
+        for _ in range(2):
+            with without_catching_up(), transaction.atomic():
+                mail.enqueue()
+            until(lambda: not rows.exists())
+
+    def test_a_program_deletes_its_rows_when_it_exits(self):
+        program = 'from django_cases import *\nwithout_deleting().start()\nwith transaction.atomic(): mail.enqueue()'
+        subprocess.run([sys.executable, '-B', '-c', program], check=True)
+        self.assertEqual((len(ids()), rows.count()), (1, 0))
+
+    def test_each_batch_of_a_backlog_has_new_rows(self):
+        with without_catching_up(), outage(), transaction.atomic():
+            jobs = [mail.enqueue().id for _ in range(5)]
+        rows.update(due_at=django.db.models.F('due_at') - 1)
+        with (
+            without_deleting(),
+            mock.patch('gomq._relay.BATCH_ROWS_MAX', 2),
+            mock.patch('gomq.django._table.BATCH_ROWS_MAX', 2),
+        ):
+            has_more = [_sweep(Table('default'), None, lambda _: queue._transport) for _ in range(3)]
+        self.assertEqual((has_more, ids()), ([True, True, False], jobs))
 
 
 class Duplicates(Case):
@@ -153,6 +196,7 @@ class Duplicates(Case):
             self.assertEqual((child.status().id, child.id, child.is_duplicate), (earlier.id, earlier.id, True))
             # The parent has only borrowed its child.
             parent.cancel(children=True)
+            delete_waiting()
             self.assertEqual((earlier.status().state, unsent.count()), ('queued', 0))
 
     def test_a_parent_waits_for_the_row_of_its_child(self):
@@ -169,6 +213,8 @@ class Duplicates(Case):
             first, second = (bill.using(unique='b').enqueue(order) for order in (1, 2))
             id = second.id
         self.assertEqual((second.id, bill.get_result(id).args), (first.id, [1]))
+        until(lambda: not unsent.exists())
+        self.assertEqual(bill.get_result(id).args, [1])
         rows.update(due_at=0)
         sweep()
         self.assertFalse(rows.exists())

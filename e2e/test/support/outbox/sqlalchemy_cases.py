@@ -5,7 +5,7 @@ import os
 import unittest
 
 import sqlalchemy as sa
-from outages import outage, settle, until, without_catching_up
+from outages import outage, settle, until, without_catching_up, without_deleting, writing_meanwhile
 from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
 from sqlalchemy.orm import Session
 
@@ -43,8 +43,24 @@ class Cases(unittest.TestCase):
         with Session(engine) as session, session.begin():
             children = [outbox.enqueue(session, each) for each in (page, page.using(unique='u'))]
             parent = outbox.enqueue(session, book.using(after=[child.id for child in children]))
-        self.assertEqual((count_unsent(), children[1].id), (0, earlier.id))
-        self.assertEqual(parent.status().state, 'blocked')
+        self.assertEqual(children[1].id, earlier.id)
+        self.assertEqual(book.job(parent.id).status().state, 'blocked')
+        until(lambda: count_unsent() == 0)
+
+    def test_a_commit_holds_no_lock_while_it_sends_and_deletes_its_row_later(self):
+        with without_catching_up(), without_deleting(), writing_meanwhile(engine.url.database):
+            with Session(engine) as session, session.begin():
+                job = outbox.enqueue(session, page)
+            self.assertEqual((page.job(job.id).status().state, count_unsent()), ('queued', 1))
+
+    def test_no_other_thread_deletes_from_a_database_in_memory(self):
+        memory = sa.create_engine('sqlite://')
+        own = Outbox(memory, metadata)
+        metadata.create_all(memory)
+        with without_deleting(), Session(memory) as session:
+            own.enqueue(session, page)
+            session.commit()
+            self.assertEqual(session.scalar(sa.text('select count(*) from gomq_outbox')), 0)
 
     def test_a_rollback_starts_no_sweep(self):
         with without_catching_up() as catch_up, Session(engine) as session:

@@ -25,6 +25,11 @@ class Table:
 
     alias: str
 
+    @property
+    def has_one_lock(self) -> bool:
+        connection = connections[self.alias]
+        return connection.vendor == 'sqlite' and not connection.is_in_memory_db()
+
     def exists(self) -> bool:
         """Asks without a query that could fail, since that would end the caller's transaction."""
         settings = connections[self.alias].settings_dict
@@ -52,15 +57,18 @@ class Table:
         rows = self._rows() if queues is None else self._rows().filter(queue__in=queues)
         return _read(rows.filter(due_at__lte=time).order_by('due_at')[:BATCH_ROWS_MAX])
 
-    def replace(self, row: Row, send: Callable[[], list[Row]]) -> None:
-        same = self._rows().filter(id=row.id, due_at=row.due_at)
-        can_skip = connections[self.alias].features.has_select_for_update_skip_locked
+    def delete(self, ids: Collection[str]) -> None:
+        # Django's `delete` would read first if the project has a receiver, and SQLite then does not wait for its lock.
+        self._rows().filter(id__in=ids)._raw_delete(self.alias)
+
+    def replace(self, row: Row, others: Collection[Row]) -> bool:
         with transaction.atomic(self.alias):
-            if can_skip and not same.select_for_update(skip_locked=True).values_list('id'):
-                return
-            # `delete` would read first if the project has a receiver, and SQLite then does not wait for its lock.
-            if same._raw_delete(self.alias):
-                self._rows().bulk_create([_model()(**vars(each)) for each in send()])
+            if is_same := bool(self._rows().filter(id=row.id, due_at=row.due_at)._raw_delete(self.alias)):
+                self._rows().bulk_create([_model()(**vars(each)) for each in others])
+        return is_same
+
+    def wait_for(self, call: Callable[[], _Answer]) -> _Answer:
+        return call()
 
     def apart(self, work: Callable[[Table], _Answer]) -> _Answer:
         was_open = connections[self.alias].connection is not None
