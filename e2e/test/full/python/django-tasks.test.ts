@@ -39,6 +39,7 @@ test.for(DJANGOS)('the backend passes its tests with %s and a real worker', asyn
 test.for<{ settings: string; hook: string; env: Record<string, string> }>([
   { settings: 'default settings', hook: 'note_death_async', env: {} },
   { settings: 'persistent connections', hook: 'note_death', env: { SHOP_KEEPS_CONNECTIONS: '1' } },
+  { settings: 'persistent connections, async', hook: 'note_death_async', env: { SHOP_KEEPS_CONNECTIONS: '1' } },
 ])('with $settings, no handler or hook fails after a restart of the database', async ({ hook, env }, context) => {
   const { server, pool, broker, manage } = await startProject('django', context, () => env)
   const worker = manage('gomq_worker', '--setup=shop.tasks:connect_early', `--on-dead=shop.tasks:${hook}`)
@@ -57,9 +58,11 @@ test.for<{ settings: string; hook: string; env: Record<string, string> }>([
     const { id } = await mq.queue('default').add({ args: [1] }, { kind: 'shop.tasks.decline', maxAttempts: 1 })
     await expect.poll(() => worker.stdout).toContain(`${id} is dead 1`)
   }
-  const connections = async () => (await pool.query("select pid from pg_stat_activity where query = 'select 1'")).rows
-  if ('SHOP_KEEPS_CONNECTIONS' in env) expect(await connections()).not.toEqual([])
-  else await expect.poll(connections).toEqual([])
+  const connections = async (sql: string) =>
+    (await pool.query('select pid from pg_stat_activity where query = $1', [sql])).rows
+  if ('SHOP_KEEPS_CONNECTIONS' in env) expect(await connections('select 1')).not.toEqual([])
+  else await expect.poll(() => connections('select 1')).toEqual([])
+  await expect.poll(() => connections('select 1 as hook')).toEqual([])
 })
 
 test('with --preload, an import may query the database and set up logging', async (context) => {

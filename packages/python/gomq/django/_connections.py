@@ -7,6 +7,7 @@ import contextlib
 import functools
 from collections.abc import AsyncIterator, Callable, Iterator
 from concurrent.futures import Executor
+from contextvars import ContextVar
 from typing import Any
 
 from asgiref.sync import ThreadSensitiveContext, sync_to_async
@@ -15,6 +16,8 @@ from django.db import close_old_connections, connections
 from .._job import AsyncJob
 from .._program import Around, is_async
 
+_is_in_hook = ContextVar('is_in_hook', default=False)
+
 
 def guarded_around(around: Around | None) -> Around:
     """An `around` for plain and async handlers. The project's own runs inside it."""
@@ -22,8 +25,8 @@ def guarded_around(around: Around | None) -> Around:
 
 
 def guarded_hook(hook: Callable[..., Any]) -> Callable[..., Any]:
-    """For `on_dead`, which runs outside `around`."""
-    return functools.partial(_call_async if is_async(hook) else _call, hook)
+    """For `on_dead`, which runs outside `around`. Its threads may end with the call, so it keeps no connection."""
+    return functools.partial(_call_hook_async if is_async(hook) else _call_and_close, hook)
 
 
 def _around(inner: Any, job: Any) -> Any:
@@ -51,7 +54,15 @@ def _call(function: Callable[..., Any], *args: Any) -> Any:
         return function(*args)
 
 
-async def _call_async(function: Callable[..., Any], *args: Any) -> Any:
+def _call_and_close(function: Callable[..., Any], *args: Any) -> Any:
+    try:
+        return _call(function, *args)
+    finally:
+        connections.close_all()
+
+
+async def _call_hook_async(function: Callable[..., Any], *args: Any) -> Any:
+    _is_in_hook.set(True)
     async with _own_thread():
         return await function(*args)
 
@@ -81,6 +92,7 @@ def _guard_default_executor(loop: asyncio.AbstractEventLoop) -> None:
     run = loop.run_in_executor
 
     def run_guarded(executor: Executor | None, function: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
-        return run(None, _call, function, *args) if executor is None else run(executor, function, *args)
+        call = _call_and_close if _is_in_hook.get() else _call
+        return run(None, call, function, *args) if executor is None else run(executor, function, *args)
 
     vars(loop).setdefault('run_in_executor', run_guarded)

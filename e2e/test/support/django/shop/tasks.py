@@ -138,11 +138,12 @@ def connect_early():
 
 
 def note_death(job, error):
-    print(job.id, 'is dead', query())
+    print(job.id, 'is dead', query('select 1 as hook'))
 
 
 async def note_death_async(job, error):
     await sync_to_async(note_death)(job, error)
+    await asyncio.to_thread(note_death, job, error)
 
 
 def note_signal(signal, task_result, **kwargs):
