@@ -105,6 +105,16 @@ class LeftRows(Case):
             job = mail.enqueue()
         until(lambda: ids() == [job.id, left.id])
 
+    def test_a_later_commit_passes_a_left_row_of_its_key(self):
+        with without_catching_up():
+            with transaction.atomic():
+                left = mail.using(key='ann').enqueue()
+                transaction.get_connection().run_on_commit.clear()
+            with transaction.atomic():
+                later = mail.using(key='ann').enqueue()
+        sweep()
+        self.assertEqual(ids(), [later.id, left.id])
+
     def test_a_copy_of_the_database_sends_nothing(self):
         with without_catching_up(), outage(), transaction.atomic():
             mail.enqueue()
