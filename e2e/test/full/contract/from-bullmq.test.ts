@@ -725,16 +725,10 @@ const FLOWS: Record<string, Check> = {
     const ends = await parentResult(world, (job) => allOf(row.run({ job })))
     expect(ends).toMatchObject([{ result: 'a' }, {}, { result: 'c' }])
   },
-  'job.moveToWaitingChildren()': async (row, { mq, queue }) => {
-    const ran: unknown[] = []
-    await queue.add('first step')
-    queue.work(async (job) => {
-      ran.push(job.checkpoint ?? job.value)
-      if (ran.at(-1) !== 'first step') return
-      const tx = mq.transaction()
-      await row.run({ tx, job, children: [tx.add(queue, 0), tx.add(queue, 1)], checkpoint: 'last step' })
-    })
-    await expect.poll(() => ran).toEqual(['first step', 0, 1, 'last step'])
+  'job.moveToWaitingChildren()': async (row, { queue }) => {
+    const children = [queue.prepare(0), queue.prepare(1)]
+    queue.work((job) => (job.value === 'parent' ? row.run({ job, name: 'parts', children }) : job.value))
+    expect(await (await queue.add('parent')).result()).toEqual([0, 1])
   },
   failParentOnFailure: async (_, { queue }) => {
     const parent = await handled(queue, () => {}, { after: [await handled(queue, fail, ONCE)] })

@@ -22,7 +22,7 @@ import { BrokerProcess } from '../../support/processes/broker-process.js'
  * Languages of blocks that only show something. Examples that a program can run are written as js, ts or sh, so that
  * this test finds them.
  */
-const READ_ONLY = ['', 'json', 'toml', 'yaml', 'text', 'nginx', 'haproxy', 'python']
+const READ_ONLY = ['', 'json', 'toml', 'yaml', 'text', 'nginx', 'haproxy', 'python', 'sql']
 /** The transcripts on this page, commands with their output, run in `gomqctl-reference.test.ts`. */
 const TRANSCRIPTS = 'docs/reference/gomqctl.md'
 /** These pages are printed from comments. Their blocks are signatures and parts of programs. */
