@@ -19,7 +19,7 @@ import {
   type Targets,
 } from '../../support/clients/access-attempts.js'
 import { SQS_ARGS, sqsClient } from '../../support/clients/sqs.js'
-import { authorizationOf, ROOT } from '../../support/clients/users.js'
+import { authorizationOf, connectOptionsOf, ROOT } from '../../support/clients/users.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { ClusterProcesses } from '../../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../../support/processes/etcd-process.js'
@@ -80,7 +80,7 @@ type Scene = Awaited<ReturnType<typeof start>>
 
 /** Stores messages, jobs, a dead letter, a schedule and a policy. Each payload, key and error says `salary`. */
 async function fill({ broker, root, loginOf }: Scene): Promise<Targets> {
-  await using mq = await connect(broker.url, { username: ROOT.name, password: ROOT.password })
+  await using mq = await connect(broker.url, connectOptionsOf(ROOT))
   await root('setGroup', { name: 'pay', filters: ['payroll/#'] })
   await root('setGroup', { name: 'watch', filters: ['dead/#'], tenants: { by: 'key' }, maxAttempts: 1 })
   const { offset } = await mq.publish('payroll/1', 'salary', { key: 'salary', retain: true })
@@ -182,7 +182,7 @@ describe.each([1, 3])('with %i brokers', (count) => {
     expect(await ask(broker, basicOf(leaver), 'listUsers')).toMatchObject({ outcome: 'ok' })
     // A locked user must not become `anonymous`.
     await root('addUser', { name: 'by-command', keepAnonymous: true })
-    await using mq = await connect(broker.url, { username: leaver.name, password: leaver.password })
+    await using mq = await connect(broker.url, connectOptionsOf(leaver))
     const subscription = await mq.subscribe('news')
     const device = await connectOnce(broker, leaver)
     onTestFinished(() => void device.end(true))

@@ -6,7 +6,7 @@ import mqtt, { type MqttClient } from 'mqtt'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import { gomqctl } from './gomqctl.js'
 import { sqsClient } from './sqs.js'
-import { authorizationOf } from './users.js'
+import { authorizationOf, connectOptionsOf } from './users.js'
 
 const INVOICES_ARN = 'arn:aws:sqs:us-east-1:000000000000:invoices'
 
@@ -212,7 +212,7 @@ const NATIVE: Steps<GomqClient> = {
 /** Tries the client's calls. @param login  undefined: no login */
 export function overNative({ url }: BrokerProcess, login: Login | undefined): Promise<Attempt[]> {
   return attemptAll('native', NATIVE, async (step) => {
-    await using mq = await connect(url, login && { username: login.name, password: login.password })
+    await using mq = await connect(url, login && connectOptionsOf(login))
     return await step(mq)
   })
 }

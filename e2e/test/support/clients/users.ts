@@ -6,6 +6,11 @@ export function authorizationOf({ name, password }: { readonly name: string; rea
   return `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`
 }
 
+/** The options of `connect()` for a user. The broker hashes the password, which takes seconds on a busy machine. */
+export function connectOptionsOf({ name, password }: { readonly name: string; readonly password: string }) {
+  return { username: name, password, connectTimeoutMs: 60_000 }
+}
+
 /** Adds a user over HTTP, and returns the user's password. */
 export async function addUser(
   httpUrl: string,

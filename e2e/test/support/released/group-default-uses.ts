@@ -2,12 +2,12 @@ import { connect as today } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import { connectMqtt } from '../clients/mqtt-client.js'
-import { addUser, ROOT } from '../clients/users.js'
+import { addUser, connectOptionsOf, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import type { HostedBroker } from './hosted-broker.js'
 import { HALVES, leaveHalves } from './queue-uses.js'
 
-const AS_ROOT = { username: ROOT.name, password: ROOT.password }
+const AS_ROOT = connectOptionsOf(ROOT)
 /** The reason code of MQTT 5 for an unspecified error. */
 const REFUSED = 0x80
 

@@ -1,14 +1,14 @@
 import { once } from 'node:events'
 import { type GomqClient, type Queue, type QueueOptions, connect as today } from '@gomq/client'
 import { expect } from 'vitest'
-import { addUser, ROOT } from '../clients/users.js'
+import { addUser, connectOptionsOf, ROOT } from '../clients/users.js'
 import { FrameProxy } from '../faults/frame-proxy.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import { echo, echoOf, HOUR_MS, jobsOf, VARIANTS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
-const as = (username: string) => ({ username, password: ROOT.password, connectTimeoutMs: 60_000 })
+const as = (name: string) => connectOptionsOf({ ...ROOT, name })
 
 /**
  * Creates what came with feature level 6: jobs with columns, updates, logs, time limits, interruptions, deaths without

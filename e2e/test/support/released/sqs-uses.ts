@@ -2,13 +2,13 @@ import type { Message, SQS } from '@aws-sdk/client-sqs'
 import { connect as today } from '@gomq/client'
 import { expect } from 'vitest'
 import { sqsClient } from '../clients/sqs.js'
-import { addUser, authorizationOf, ROOT } from '../clients/users.js'
+import { addUser, authorizationOf, connectOptionsOf, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import type { HostedBroker, RunningBroker } from './hosted-broker.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
-const LOGIN = { username: ROOT.name, password: ROOT.password, connectTimeoutMs: 60_000 }
+const LOGIN = connectOptionsOf(ROOT)
 const MessageAttributes = {
   'content-type': { DataType: 'String', StringValue: 'text/plain' },
   cents: { DataType: 'Number.int', StringValue: '250' },

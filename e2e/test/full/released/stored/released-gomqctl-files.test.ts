@@ -5,7 +5,7 @@ import { admin } from '@gomq/client/admin'
 import { describe, expect, test } from 'vitest'
 import { isSince } from '../../../../releases/versions.js'
 import { gomqctl, gomqctlProcess } from '../../../support/clients/gomqctl.js'
-import { addUser, ROOT } from '../../../support/clients/users.js'
+import { addUser, connectOptionsOf, ROOT } from '../../../support/clients/users.js'
 import { BrokerProcess } from '../../../support/processes/broker-process.js'
 import { HostedBroker } from '../../../support/released/hosted-broker.js'
 import { EVERYTHING_ARGS } from '../../../support/released/one-of-everything.js'
@@ -114,7 +114,7 @@ test.each(releasesWith('contexts'))('the contexts of release %s are used by this
   await using broker = await HostedBroker.start(temporaryDirectory(), { writtenAtMs: Date.now() })
   await addUser(broker.httpUrl, { ...ROOT, administer: ['#'], publish: ['#'], subscribe: ['#'] })
   expect(await gomqctl(broker, ['pub', 'parcel'], { env })).toMatchObject({ code: 0 })
-  await using mq = await connect(broker.url, { username: ROOT.name, password: ROOT.password })
+  await using mq = await connect(broker.url, connectOptionsOf(ROOT))
   const retained = await mq.subscribe('orders', { retained: true })
   expect((await retained.next()).value).toMatchObject({ text: 'parcel' })
 
