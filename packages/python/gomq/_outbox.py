@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import threading
 import weakref
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
@@ -99,6 +101,16 @@ transports: weakref.WeakValueDictionary[str, Transport] = weakref.WeakValueDicti
 def frameworks_for(jobs: Collection[NewJob]) -> list[Framework]:
     """Only the jobs of tasks wait for a commit, with the others of their request."""
     return frameworks if frameworks and any(job._has_task for job in jobs) else []
+
+
+def start_timer(seconds: float, call: Callable[..., None], *args: object) -> threading.Timer:
+    """Makes the call later, in a thread that does not keep the program running."""
+    timer = threading.Timer(seconds, call, args)
+    timer.name, timer.daemon = 'gomq outbox', True
+    # The program is ending, or the system has no more threads.
+    with contextlib.suppress(RuntimeError):
+        timer.start()
+    return timer
 
 
 def job_id(row_id: str, index: int) -> str:

@@ -29,6 +29,7 @@ from ._outbox import (
     jobs_in,
     path_of,
     rows_of,
+    start_timer,
     tables,
     transports,
 )
@@ -106,11 +107,7 @@ def _catch_up_later(table: Table) -> None:
     """A producer sweeps too, but only while the table has rows of its queues."""
     # A fork has ended the thread.
     if not ((timer := _timers.get(table)) and timer.is_alive()):
-        timer = _timers[table] = threading.Timer(SWEEP_SECONDS, _catch_up, [table])
-        timer.name, timer.daemon = 'gomq outbox', True
-        # The program is ending, or the system has no more threads.
-        with contextlib.suppress(RuntimeError):
-            timer.start()
+        _timers[table] = start_timer(SWEEP_SECONDS, _catch_up, table)
 
 
 def _catch_up(table: Table) -> None:

@@ -12,7 +12,7 @@ import threading
 from collections import defaultdict
 from functools import partial
 
-from ._outbox import SWEEP_SECONDS, Row, Sent, Table, sent_rows
+from ._outbox import SWEEP_SECONDS, Row, Sent, Table, sent_rows, start_timer
 
 # Before the rows are due, or a sweep would send them again.
 _LATER_SECONDS = SWEEP_SECONDS / 2
@@ -29,11 +29,7 @@ def delete_sent(table: Table, row: Row, notes: list[Row]) -> None:
     sent_rows[row.id] = Sent(table, row, notes)
     # A fork has ended the thread.
     if not ((timer := _timer) and timer.is_alive()):
-        timer = _timer = threading.Timer(_LATER_SECONDS, _handle_timer)
-        timer.name, timer.daemon = 'gomq outbox', True
-        # The program is ending, or the system has no more threads.
-        with contextlib.suppress(RuntimeError):
-            timer.start()
+        _timer = start_timer(_LATER_SECONDS, _handle_timer)
 
 
 @atexit.register
