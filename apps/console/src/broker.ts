@@ -11,13 +11,14 @@ import {
 } from '@gomq/api'
 import { handleBrokerDate } from './clock.js'
 import { RequestError } from './request-error.js'
-import { handleUnknownUser, sessionHeaders, tokenName } from './session.js'
+import { handleUnknownUser, sessionHeaders, sessionReplaced, tokenName } from './session.js'
 import { sentenceOf } from './words.js'
 
 /** The body of the broker's answer to a refused request (RFC 9457). */
 interface Problem {
   readonly code: string
   readonly detail: string
+  readonly field?: string
 }
 
 /** A request, and the type of its answer. */
@@ -100,6 +101,12 @@ export async function send(url: string, request: RequestInit & { headers: Record
   const response = await fetch(`.${url}`, { ...request, headers: { ...sessionHeaders(), ...request.headers } })
   handleBrokerDate(response.headers.get('date'), sentMs, Date.now())
   const { ok, status } = response
+  const isRead = (request.method ?? 'GET') === 'GET'
+  if (isRead && !('authorization' in request.headers)) {
+    await sessionReplaced()
+    // This answer was for the session before.
+    if (tokenName() !== undefined && tokenName() !== token) return send(url, request)
+  }
   if (ok) return response
   // A wrong password in a form does not end the session.
   if (status === 401 && 'authorization' in request.headers) throw new RequestError(WRONG_PASSWORD, status)
@@ -108,7 +115,11 @@ export async function send(url: string, request: RequestInit & { headers: Record
   if (status === 401 && token === tokenName() && url !== '/version') handleUnknownUser()
   const problem = (await response.json().catch(() => undefined)) as Problem | undefined
   // An error without a problem document comes from a proxy.
-  if (problem?.detail === undefined && status >= 500)
-    throw new RequestError((request.method ?? 'GET') === 'GET' ? UNREACHABLE : NO_ANSWER, status)
-  throw new RequestError(sentenceOf(problem?.detail ?? `the broker answered with status ${status}`), status)
+  if (problem?.detail === undefined && (status >= 500 || status === 404))
+    throw new RequestError(isRead ? UNREACHABLE : NO_ANSWER)
+  throw new RequestError(
+    sentenceOf(problem?.detail ?? `the broker answered with status ${status}`),
+    status,
+    problem?.field,
+  )
 }

@@ -5,7 +5,7 @@ import { Navigation } from './navigation.js'
 import { Notice, OldNotice } from './notice.js'
 import { pressOnce } from './one-press.js'
 import { OverviewPage } from './pages/overview-page.js'
-import { focusLostPage, rememberLinks, returnToLink } from './place.js'
+import { focusLostPage, keepFieldFocus, rememberLinks, returnToLink } from './place.js'
 import { signedInUser, signInState } from './session.js'
 import { finishSingleSignOn, isBackFromProvider } from './single-sign-on.js'
 import { useShared } from './use-shared.js'
@@ -30,7 +30,7 @@ function Console(): JSX.Element {
     const handleHash = ({ oldURL, newURL }: HashChangeEvent) => {
       setHash(location.hash)
       // A new query is another filter of the same page.
-      if (oldURL.replace(/(#.*?)\?.*/, '$1') === newURL.replace(/(#.*?)\?.*/, '$1')) return setTimeout(focusLostPage)
+      if (oldURL.replace(/(#.*?)\?.*/, '$1') === newURL.replace(/(#.*?)\?.*/, '$1')) return keepFieldFocus()
       scrollTo(0, 0)
       returnToLink()
       // Screen readers and the keyboard continue at the new page.

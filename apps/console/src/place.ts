@@ -57,6 +57,16 @@ export function keepFocus(): void {
   })
 }
 
+/** Before a new filter replaces the fields of a page: gives the focus to the successor of the field that has it. */
+export function keepFieldFocus(): void {
+  const name = document.activeElement?.getAttribute('name')
+  setTimeout(() => {
+    if (name && document.activeElement === document.body)
+      document.querySelector<HTMLElement>(`main [name="${CSS.escape(name)}"]`)?.focus()
+    focusLostPage()
+  })
+}
+
 /** Gives the focus to the heading, if no element has it. */
 export function focusLostPage(): void {
   if (document.activeElement === document.body) document.querySelector('h1')?.focus({ preventScroll: true })

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { ask, type Call } from './broker.js'
+import { useChangeCount } from './change-count.js'
 import { RequestError } from './request-error.js'
 import { SharedState } from './shared-state.js'
 
@@ -19,7 +20,7 @@ export interface Polled<Answer> {
   readonly error: RequestError | undefined
   /** Whether the answer may be out of date: a later request has failed, or the page was hidden or asleep. */
   readonly isOld: boolean
-  /** Repeats the request at once, after a change. */
+  /** Repeats the request at once. A `Change` does that for all requests of the page. */
   readonly refresh: () => void
 }
 
@@ -40,8 +41,9 @@ function reportOldest(): void {
 }
 
 /**
- * Repeats a GET request while the page is visible, less often if the broker keeps answering slowly.
- * @param everyMs  shortest time between an answer and the next request; 0: sends only one request
+ * Repeats a GET request while the page is visible, less often if the broker keeps answering slowly. Each change
+ * by the user repeats it at once.
+ * @param everyMs  shortest time between an answer and the next request; 0: only a change repeats it
  * @param read  gets the answer
  */
 export function usePolled<Answer>(
@@ -52,13 +54,14 @@ export function usePolled<Answer>(
   const { url } = request
   const [kept, setState] = useState<State<Answer>>({ url })
   const [turn, setTurn] = useState(0)
+  const changes = useChangeCount()
   useEffect(() => {
     const abort = new AbortController()
     let timer: ReturnType<typeof setTimeout> | undefined
     let dueMs = Date.now()
     let tookBeforeMs = 0
     const markOld = (error?: RequestError) =>
-      setState((before) => ({ ...(before.url === url && !error?.isForbidden && before), url, error, isOld: true }))
+      setState((before) => ({ ...(before.url === url && !error?.isFinal && before), url, error, isOld: true }))
     const poll = async () => {
       if (document.hidden)
         return document.addEventListener('visibilitychange', poll, { once: true, signal: abort.signal })
@@ -79,7 +82,7 @@ export function usePolled<Answer>(
       } catch (error) {
         if (abort.signal.aborted) return
         markOld(error as RequestError)
-        if (everyMs === 0 && (error as RequestError).isForbidden) return
+        if (everyMs === 0 && (error as RequestError).isFinal) return
       }
       clearTimeout(timer)
       dueMs = Date.now() + pauseMs
@@ -90,7 +93,7 @@ export function usePolled<Answer>(
       abort.abort()
       clearTimeout(timer)
     }
-  }, [url, everyMs, turn])
+  }, [url, everyMs, turn, changes])
   const state: State<Answer> = kept.url === url ? kept : { url }
   const { answer, error } = state
   const isOld = state.isOld === true && answer !== undefined

@@ -13,6 +13,8 @@ let session = stored()
 const PASSWORD_KEPT_MS = 300_000
 let password: { readonly text: string; readonly timer: ReturnType<typeof setTimeout> } | undefined
 
+let replacement: Promise<unknown> | undefined
+
 const forgetters: (() => void)[] = []
 
 /** `needed`: the broker asks for a sign-in. `ended`: it no longer accepts the token. */
@@ -34,6 +36,18 @@ export function keepSession(next: SignedIn | undefined): void {
   if (next === undefined) sessionStorage.removeItem(KEY)
   else sessionStorage.setItem(KEY, JSON.stringify(next))
   signInState.set(next === undefined ? 'needed' : 'signedIn')
+}
+
+/** Runs a step that ends the session and begins another. See {@link sessionReplaced}. */
+export function replaceSession<Result>(step: () => Promise<Result>): Promise<Result> {
+  const replacing = step()
+  replacement = replacing.catch(() => undefined)
+  return replacing
+}
+
+/** Waits while the session is being replaced. The broker refuses requests in that time, which is no fault. */
+export async function sessionReplaced(): Promise<void> {
+  await replacement
 }
 
 /** Name of the signed-in user; undefined if there is none. */

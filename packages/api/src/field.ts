@@ -48,9 +48,9 @@ export type Parsed<Table extends FieldTable> = {
 /** Largest number of characters of an unknown field name that an error message quotes. */
 const NAME_SHOWN_MAX = 80
 
-/** Throws the error for an invalid value. */
-export function refuse(message: string): never {
-  throw new GomqError('INVALID_ARGUMENT', message)
+/** Throws the error for an invalid value. @param field  its name, which {@link parseFields} adds by itself */
+export function refuse(message: string, field?: string): never {
+  throw new GomqError('INVALID_ARGUMENT', message, { field })
 }
 
 /**
@@ -80,11 +80,22 @@ export function parseFields<Table extends FieldTable>(
   for (const name in table) {
     const value = Object.hasOwn(given, name) ? given[name] : undefined
     const field = table[name]!
-    if (value !== undefined) parsed[name] = field.parse(value, name, nowMs)
-    else if (field.isRequired) refuse(`the ${what} ${name} is missing`)
+    if (value !== undefined) parsed[name] = parseField(field, value, name, nowMs)
+    else if (field.isRequired) refuse(`the ${what} ${name} is missing`, name)
     else if (field.byDefault !== undefined) parsed[name] = field.byDefault
   }
   return parsed as Parsed<Table>
+}
+
+/** Puts the name of the field into its error, in front of the name of a field inside it. */
+function parseField<T>(field: Field<T>, value: unknown, name: string, nowMs: number | undefined): T {
+  try {
+    return field.parse(value, name, nowMs)
+  } catch (error) {
+    if (!(error instanceof GomqError)) throw error
+    const { field: inner = name } = error
+    throw Object.assign(error, { field: inner.split('.')[0] === name ? inner : `${name}.${inner}` })
+  }
 }
 
 /** The schema of a JSON body with these fields. */

@@ -106,6 +106,7 @@ export {
   type StartedSignIn,
   SUBSCRIBE_ENDPOINT,
 } from './other-routes.js'
+export { type Access, accessOf } from './parts/access-version.js'
 export type { Backlog } from './parts/backlog.js'
 export { type ChunkJson, chunkText } from './parts/chunk-text.js'
 export { isDrop } from './parts/client-drop.js'
@@ -125,6 +126,7 @@ export type { LiveTopicInfo, TopicActivity, TopicPublisher, ValueStart } from '.
 export { CONTENT_FIELDS, type MessageContent } from './parts/message-fields.js'
 export type { NewJob, NewQueueJob } from './parts/new-job.js'
 export { oldestSecOf } from './parts/oldest-wait.js'
+export { parsePassword } from './parts/password.js'
 export { permissionsIn, type SomePermissions, type TopicPermissions } from './parts/permissions.js'
 export { type AmountWords, keptText, type PolicyInfo } from './parts/policy-info.js'
 export { DEDUPE_FIELDS, TOPIC_FIELDS } from './parts/publish-fields.js'

@@ -52,7 +52,7 @@ export interface Commands {
   >
   /** Erasing single messages, and scrubbing the files of all brokers. */
   readonly erasing: Pick<ErasureCommands, 'erase' | 'scrub'>
-  readonly users: Pick<UserCommands, 'change' | 'plan' | 'latestRole'>
+  readonly users: Pick<UserCommands, 'change' | 'plan' | 'latestRole' | 'latestUser'>
   readonly groups: GroupCommands
   /** Lists of a group. Each method checks the permissions of its caller. */
   readonly groupQueries: Pick<GroupQueries, 'listMessages' | 'listTenants'>

@@ -268,6 +268,8 @@ export class GomqError extends Error {
   declare readonly subcode?: ErrorSubcode
   /** If one job of an HTTP request's list is refused: its position in the list, from 0. */
   declare readonly jobIndex?: number
+  /** If the value of one field of an HTTP request is refused: its name, such as `cron` or `rate.burst`. */
+  declare readonly field?: string
 
   constructor(
     code: ErrorCode,
@@ -277,12 +279,14 @@ export class GomqError extends Error {
       retriable?: boolean
       subcode?: ErrorSubcode | undefined
       jobIndex?: number | undefined
+      field?: string | undefined
     },
   ) {
     super(message, options)
     this.code = code
     if (options?.subcode !== undefined) this.subcode = options.subcode
     if (options?.jobIndex !== undefined) this.jobIndex = options.jobIndex
+    if (options?.field !== undefined) this.field = options.field
     // A private field would make the types of two copies of this class incompatible.
     if (code === 'OUTCOME_UNKNOWN' && options?.retriable) Object.defineProperty(this, 'retriable', { value: true })
     if (code === 'DISK_FULL' && options?.retriable === false) Object.defineProperty(this, 'retriable', { value: false })

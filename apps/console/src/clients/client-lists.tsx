@@ -190,7 +190,7 @@ export function KeptState(filter: ClientFilter): JSX.Element {
         keyOf={({ clientId, user, name }) => `${clientId} ${user} ${name}`}
         empty="There are no durable subscriptions."
         columns={SUBSCRIPTION_COLUMNS}
-        button={({ clientId, user, name, attached }, refresh) =>
+        button={({ clientId, user, name, attached }) =>
           !attached &&
           mayDelete(user) && (
             <Change
@@ -200,7 +200,6 @@ export function KeptState(filter: ClientFilter): JSX.Element {
               operation="deleteSubscription"
               input={{ clientId, user, name }}
               done={() => `The subscription ${name} is deleted.`}
-              onDone={refresh}
             />
           )
         }
@@ -212,7 +211,7 @@ export function KeptState(filter: ClientFilter): JSX.Element {
         keyOf={({ clientId, user }) => `${clientId} ${user}`}
         empty="No absent client has a session."
         columns={SESSION_COLUMNS}
-        button={({ clientId, user, connected }, refresh) =>
+        button={({ clientId, user, connected }) =>
           !connected &&
           mayDelete(user) && (
             <Change
@@ -222,7 +221,6 @@ export function KeptState(filter: ClientFilter): JSX.Element {
               operation="deleteSession"
               input={{ clientId, user }}
               done={() => `The session of ${clientId} is deleted.`}
-              onDone={refresh}
             />
           )
         }
@@ -241,13 +239,13 @@ function Section<Name extends ListName>(props: {
   readonly keyOf?: (entry: EntryOf<Name>) => string
   readonly empty?: string
   /** Stands at the end of a row. */
-  readonly button?: (entry: EntryOf<Name>, refresh: () => void) => ComponentChildren
+  readonly button?: (entry: EntryOf<Name>) => ComponentChildren
 }): JSX.Element {
   const { title, list, input, columns, keyOf, empty, button } = props
   const isOfOne = input.clientId !== undefined
   return (
     <Paged list={list} input={input}>
-      {(entries, refresh) =>
+      {(entries) =>
         (entries.length > 0 || !isOfOne) && (
           <>
             <h2>{title}</h2>
@@ -258,7 +256,7 @@ function Section<Name extends ListName>(props: {
               empty={input.contains ? 'Nothing matches.' : empty}
               columns={[
                 ...columns.filter(({ head }) => !isOfOne || head !== CLIENT.head),
-                ...(button ? [{ head: '', cell: (entry: EntryOf<Name>) => button(entry, refresh) }] : []),
+                ...(button ? [{ head: '', cell: button }] : []),
               ]}
             />
           </>

@@ -16,11 +16,11 @@ export function ClientPage({ clientId }: { readonly clientId: string }): JSX.Ele
     <>
       <Heading title={`Client ${clientId}`} />
       <Paged list="listClients" input={{ clientId }}>
-        {(clients, refresh) =>
+        {(clients) =>
           clients.length === 0 ? (
             <p class="sub">Not connected{signedInUser() !== undefined && ', or you have no permission to see it'}.</p>
           ) : (
-            clients.map((client) => <Connection key={client.user ?? ''} client={client} onEnded={refresh} />)
+            clients.map((client) => <Connection key={client.user ?? ''} client={client} />)
           )
         }
       </Paged>
@@ -32,7 +32,7 @@ export function ClientPage({ clientId }: { readonly clientId: string }): JSX.Ele
   )
 }
 
-function Connection({ client, onEnded }: { readonly client: ClientInfo; readonly onEnded: () => void }): JSX.Element {
+function Connection({ client }: { readonly client: ClientInfo }): JSX.Element {
   const {
     clientId,
     user,
@@ -66,7 +66,6 @@ function Connection({ client, onEnded }: { readonly client: ClientInfo; readonly
             input={{ clientId, user }}
             confirmation={`Disconnect ${clientId}? ${will === null ? '' : 'This triggers its will. '}It may connect again.`}
             done={() => `${clientId} was disconnected.`}
-            onDone={onEnded}
           />
         </div>
       )}

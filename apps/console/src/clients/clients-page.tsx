@@ -1,13 +1,13 @@
 import { Fragment, type JSX } from 'preact'
-import { useState } from 'preact/hooks'
 import { Field } from '../parts/fields.js'
 import { Heading } from '../parts/heading.js'
+import { usePlace } from '../place.js'
 import { useDebounced } from '../use-debounced.js'
 import { ClientHistory, Connections, KeptState } from './client-lists.js'
 
 /** All clients, connected or absent, with a filter. */
 export function ClientsPage({ query }: { readonly query: Readonly<Record<string, string>> }): JSX.Element {
-  const [typed, setTyped] = useState(query['contains'] ?? '')
+  const [typed, setTyped] = usePlace('filter', query['contains'] ?? '')
   const contains = useDebounced(typed.trim()) || undefined
   return (
     <>

@@ -21,19 +21,10 @@ import {
   redrivenText,
 } from '../words.js'
 
-interface DeadProps {
-  readonly group: GroupInfo
-  readonly onDone: () => void
-}
-
 /** The dead messages of a group, by cause. */
-export function DeadMessages({ group, onDone }: DeadProps): JSX.Element {
+export function DeadMessages({ group }: { readonly group: GroupInfo }): JSX.Element {
   const { name } = group
   const dead = usePolled(call('getDeadCauses', { name }))
-  const refresh = () => {
-    dead.refresh()
-    onDone()
-  }
   return (
     <>
       <h2>Dead letters</h2>
@@ -44,11 +35,11 @@ export function DeadMessages({ group, onDone }: DeadProps): JSX.Element {
             <>
               {causes.length > 1 && group.mayChange && (
                 <div class="buttons">
-                  <Redrive input={{ name, before }} label={`Redrive all ${countText(count)}`} onDone={refresh} />
+                  <Redrive input={{ name, before }} label={`Redrive all ${countText(count)}`} />
                 </div>
               )}
               {causes.map((cause) => (
-                <OfOneKind key={cause.kind} group={group} cause={cause} before={before} onDone={refresh} />
+                <OfOneKind key={cause.kind} group={group} cause={cause} before={before} />
               ))}
               {others > 0 && <p class="dim">And {deadLettersText(others)} with other errors.</p>}
             </>
@@ -60,13 +51,20 @@ export function DeadMessages({ group, onDone }: DeadProps): JSX.Element {
 }
 
 /** Dead messages with the same cause. The buttons apply to the selected messages, or to all if none is selected. */
-function OfOneKind(props: DeadProps & { readonly cause: DeadCause; readonly before: number }): JSX.Element {
-  const { group, before, onDone } = props
+function OfOneKind(props: {
+  readonly group: GroupInfo
+  readonly cause: DeadCause
+  readonly before: number
+}): JSX.Element {
+  const { group, before } = props
   const { kind, count, lastDiedAt, topics, messages } = props.cause
   const { name, mayChange } = group
   const cause = commonCauseText(props.cause)
   const [chosen, setChosen] = useState<ReadonlySet<number>>(new Set())
   const offsets = messages.map(({ offset }) => offset).filter((offset) => chosen.has(offset))
+  const clear = () => setChosen(new Set())
+  // The buttons must not turn to the messages that the user has left out.
+  const isChoiceGone = chosen.size > 0 && offsets.length === 0
   const input = offsets.length > 0 ? { name, before, offsets } : { name, before, kind }
   const which = offsets.length > 0 || count === 1 ? '' : 'all '
   const toggle = (offset: number) =>
@@ -80,22 +78,30 @@ function OfOneKind(props: DeadProps & { readonly cause: DeadCause; readonly befo
           {lastDiedAt !== null && `, last ${momentText(lastDiedAt, brokerNowMs())}`}
         </p>
       </div>
-      {mayChange && (
+      {isChoiceGone && (
+        <p class="buttons" role="status">
+          The selected messages are no longer here.
+          <button type="button" onClick={clear}>
+            Clear the selection
+          </button>
+        </p>
+      )}
+      {mayChange && !isChoiceGone && (
         <div class="buttons">
           <Redrive
             isMain
             label={`Redrive ${which}${countText(offsets.length || count)}`}
             input={input}
-            onDone={onDone}
+            onDone={clear}
           />
           <Change
             label="Discard"
             about={cause}
             confirmation={{ dryRun: ({ discarded }) => `Discard ${deadLettersText(discarded)} permanently?` }}
             operation="discard"
-            input={input}
+            {...selectionOf(input)}
             done={({ discarded }) => `${deadLettersText(discarded)} ${discarded === 1 ? 'is' : 'are'} discarded.`}
-            onDone={onDone}
+            onDone={clear}
           />
         </div>
       )}
@@ -110,7 +116,7 @@ function OfOneKind(props: DeadProps & { readonly cause: DeadCause; readonly befo
               head: 'Message',
               cell: (message) => (
                 <>
-                  {mayChange && count > 1 && (
+                  {mayChange && (count > 1 || chosen.size > 0) && (
                     <input
                       type="checkbox"
                       aria-label={`Select message ${message.offset}`}
@@ -134,22 +140,25 @@ function OfOneKind(props: DeadProps & { readonly cause: DeadCause; readonly befo
   )
 }
 
+/** `before` moves with each poll, and a confirmation keeps the one that it has counted with. */
+function selectionOf(input: DeadSelection) {
+  return { input, subject: { ...input, before: undefined } }
+}
+
 function Redrive(props: {
   readonly label: string
   readonly input: DeadSelection
   readonly isMain?: boolean
-  readonly onDone: () => void
+  readonly onDone?: () => void
 }): JSX.Element {
-  const { label, input, isMain = false, onDone } = props
+  const { input, ...others } = props
   return (
     <Change
-      isMain={isMain}
-      label={label}
+      {...others}
       confirmation={{ dryRun: redriveConfirmation }}
       operation="redrive"
-      input={input}
+      {...selectionOf(input)}
       done={redrivenText}
-      onDone={onDone}
     />
   )
 }

@@ -7,11 +7,10 @@ import { pauseChoices } from './pause-choices.js'
 
 interface ButtonProps {
   readonly group: GroupInfo
-  readonly onDone: () => void
 }
 
 /** Pauses or resumes a group or a queue. */
-export function PauseButton({ group, onDone }: ButtonProps): JSX.Element {
+export function PauseButton({ group }: ButtonProps): JSX.Element {
   const { name, lag, isLagExact, inWork } = group
   const lagText = `${isLagExact ? '' : 'up to '}${messagesText(lag)}`
   const [resume, pause] = isOfQueue(name)
@@ -30,7 +29,6 @@ export function PauseButton({ group, onDone }: ButtonProps): JSX.Element {
           operation="setGroup"
           input={{ name, isPaused: label === 'Pause' }}
           done={() => `${groupText(name)} is ${label === 'Pause' ? 'paused' : 'resumed'}.`}
-          onDone={onDone}
         />
       ))}
     </>
@@ -38,7 +36,7 @@ export function PauseButton({ group, onDone }: ButtonProps): JSX.Element {
 }
 
 /** Purges or deletes a group or a queue. */
-export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.Element {
+export function RemovalButtons({ group: { name } }: ButtonProps): JSX.Element {
   const isQueue = isOfQueue(name)
   return (
     <>
@@ -48,7 +46,6 @@ export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.El
         operation="purgeGroup"
         input={{ name }}
         done={() => `${groupText(name)} is purged.`}
-        onDone={onDone}
       />
       <Change
         label="Delete"

@@ -39,7 +39,7 @@ export function GroupPage({ name, query }: GroupProps): JSX.Element {
         {({ items: [group] }) =>
           group !== undefined && (
             <>
-              <About group={group} onDone={groups.refresh} />
+              <About group={group} />
               <GroupHistory name={name} />
               {group.tenants && (
                 <>
@@ -47,14 +47,14 @@ export function GroupPage({ name, query }: GroupProps): JSX.Element {
                   <GroupTenants group={group} />
                 </>
               )}
-              {group.dead > 0 && <DeadMessages group={group} onDone={groups.refresh} />}
-              {group.waiting > 0 && <Waiting group={group} onDone={groups.refresh} />}
+              {group.dead > 0 && <DeadMessages group={group} />}
+              {group.waiting > 0 && <Waiting group={group} />}
               {group.inWork > 0 && <InWork name={name} />}
               <Jobs name={name} query={query} />
               <h2>Consumers</h2>
               <Consumers group={group} />
               <h2>Settings</h2>
-              <GroupSettings group={group} onDone={groups.refresh} />
+              <GroupSettings group={group} />
             </>
           )
         }
@@ -76,7 +76,7 @@ function Jobs({ name, query }: GroupProps): JSX.Element | null {
   )
 }
 
-function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
+function About({ group }: { readonly group: GroupInfo }): JSX.Element {
   const { filters, lag, lagSec, isLagExact, inWork, waiting, mayChange } = group
   const [seekButton, closeSeek] = useFormButton('Seek…')
   return (
@@ -91,26 +91,21 @@ function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: 
       <GroupAlerts group={group} />
       {mayChange ? (
         <div class="buttons">
-          <PauseButton group={group} onDone={onDone} />
+          <PauseButton group={group} />
           {seekButton}
-          <RemovalButtons group={group} onDone={onDone} />
+          <RemovalButtons group={group} />
         </div>
       ) : (
         <p class="dim">You have read-only access to this group.</p>
       )}
-      {closeSeek && <MoveGroup name={group.name} onClose={closeSeek} onDone={onDone} />}
+      {closeSeek && <MoveGroup name={group.name} onClose={closeSeek} />}
     </>
   )
 }
 
-function Waiting({ group, onDone }: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
+function Waiting({ group }: { readonly group: GroupInfo }): JSX.Element {
   const { name, mayChange } = group
-  const retry = (
-    refresh: () => void,
-    label: string,
-    confirmation: string,
-    offsets?: readonly number[],
-  ): ComponentChildren =>
+  const retry = (label: string, confirmation: string, offsets?: readonly number[]): ComponentChildren =>
     mayChange && (
       <Change
         label={label}
@@ -119,19 +114,15 @@ function Waiting({ group, onDone }: { readonly group: GroupInfo; readonly onDone
         operation="retryNow"
         input={{ name, offsets }}
         done={({ retried }) => `${messagesText(retried)} ${retried === 1 ? 'is' : 'are'} retried.`}
-        onDone={() => {
-          refresh()
-          onDone()
-        }}
       />
     )
   return (
     <>
       <h2>Waiting for a retry</h2>
       <Paged list="listWaiting" input={{ name }}>
-        {(messages, refresh) => (
+        {(messages) => (
           <>
-            {group.waiting > 1 && retry(refresh, `Retry all ${countText(group.waiting)} now`, 'Retry all of them now?')}
+            {group.waiting > 1 && retry(`Retry all ${countText(group.waiting)} now`, 'Retry all of them now?')}
             <Table
               label="Messages that wait for a retry"
               entries={messages}
@@ -142,7 +133,7 @@ function Waiting({ group, onDone }: { readonly group: GroupInfo; readonly onDone
                 { head: 'Error', cell: ({ error }) => error ?? <span class="dim">no longer known</span> },
                 { head: 'Attempts', isNumber: true, cell: ({ attempts }) => attempts },
                 { head: 'Next', cell: ({ dueAt }) => <Moment at={dueAt} /> },
-                { head: '', cell: ({ offset }) => retry(refresh, 'Retry now', 'Retry this message now?', [offset]) },
+                { head: '', cell: ({ offset }) => retry('Retry now', 'Retry this message now?', [offset]) },
               ]}
             />
           </>

@@ -40,10 +40,6 @@ export function GroupTenants(props: {
   const both = [paused, busiest].flatMap(({ answer }) => answer?.items ?? [])
   const tenants = [...new Map(both.map((tenant) => [tenant.name, tenant])).values()]
   const total = busiest.answer?.total ?? 0
-  const refresh = () => {
-    busiest.refresh()
-    paused.refresh()
-  }
   const offersTyped = mayChange && text !== '' && !tenants.some((tenant) => tenant.name === text)
   const openTyped = (event: SubmitEvent) => {
     event.preventDefault()
@@ -52,7 +48,7 @@ export function GroupTenants(props: {
   return (
     <>
       {opened !== undefined && mayChange && (
-        <TenantLimits key={opened} group={name} name={opened} onClose={() => setOpened(undefined)} onDone={refresh} />
+        <TenantLimits key={opened} group={name} name={opened} onClose={() => setOpened(undefined)} />
       )}
       <form class="buttons" onSubmit={openTyped}>
         <input
@@ -129,7 +125,6 @@ export function GroupTenants(props: {
                             operation="setTenant"
                             input={{ name, tenant, isPaused: label === 'Pause' }}
                             done={() => `The tenant is ${label === 'Pause' ? 'paused' : 'resumed'}.`}
-                            onDone={refresh}
                           />
                         ))}
                       </div>

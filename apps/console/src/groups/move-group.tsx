@@ -15,11 +15,7 @@ const PLACES = {
 }
 
 /** Moves a group to another position in the log. A dry run first shows how many messages this affects. */
-export function MoveGroup(props: {
-  readonly name: string
-  readonly onClose: () => void
-  readonly onDone: () => void
-}): JSX.Element {
+export function MoveGroup(props: { readonly name: string; readonly onClose: () => void }): JSX.Element {
   const { name, onClose } = props
   const [place, setPlace] = useState<keyof typeof PLACES>('earliest')
   const [time, setTime] = useState('')
@@ -49,10 +45,7 @@ export function MoveGroup(props: {
         operation="seekGroup"
         input={{ name, to }}
         done={({ position }) => `${name} continues at offset ${countText(position)}.`}
-        onDone={() => {
-          onClose()
-          props.onDone()
-        }}
+        onDone={onClose}
       />
     </FormCard>
   )

@@ -76,6 +76,7 @@ export function FilterBar({
       {isFiltered(filter) && <a href={listUrl(group, { state })}>Clear</a>}
       <select
         class="end"
+        name="time"
         aria-label="Time"
         onChange={({ currentTarget }) =>
           narrow({
@@ -92,6 +93,7 @@ export function FilterBar({
         ))}
       </select>
       <select
+        name="order"
         aria-label="Order"
         title={`By ${sortOf(filter) === 'ended' ? 'finish' : 'enqueue'} time`}
         value={orderOf(filter)}

@@ -22,9 +22,8 @@ export function JobActions(props: {
   readonly filter: JobFilter
   readonly shown: readonly JobInfo[]
   readonly chosen: readonly JobInfo[]
-  readonly onDone: () => void
 }): JSX.Element {
-  const { group, counts, filter, shown, chosen, onDone } = props
+  const { group, counts, filter, shown, chosen } = props
   const { state, kind, tenant, error, errorKind, since, until, text, key } = filter
   const { queue, group: named, id, ...conditions } = queryOf(group, filter)
   const owner = { queue, group: named, allQueues: (queue ?? named) === undefined }
@@ -72,34 +71,35 @@ export function JobActions(props: {
   // No single button empties a whole queue from the page that opens first.
   const isNarrowed = state !== undefined || matching !== '' || chosen.length > 0
   const [cancel, remove] = isNarrowed ? [targetOf(CANCEL_STATES), targetOf(REMOVE_STATES)] : []
+  // The states of an input follow the counts, and a new count must not close a confirmation.
+  const common = { subject: chosen.map(({ id }) => id), timeoutMs: TIMEOUT_MS }
   const fixed = ({ before }: { readonly before: number }) => ({ before })
   return (
     <>
       {retry && (
         <Change
+          {...common}
           isMain={state === 'dead'}
           label={`Retry ${retry.which}`}
           confirmation={{ dryRun: ({ retried }) => `Retry ${retry.text(retried)}?`, fixed }}
           operation="retryJobs"
           input={retry.input}
-          timeoutMs={TIMEOUT_MS}
           done={({ retried }) => `Retried: ${jobsText(retried)}.`}
-          onDone={onDone}
         />
       )}
       {run && (
         <Change
+          {...common}
           label={`Run ${run.which} now`}
           confirmation={{ dryRun: ({ hurried }) => `Run ${run.text(hurried)} now?`, fixed }}
           operation="runJobs"
           input={run.input}
-          timeoutMs={TIMEOUT_MS}
           done={({ hurried }) => `Queued: ${jobsText(hurried)}.`}
-          onDone={onDone}
         />
       )}
       {cancel && (
         <Change
+          {...common}
           label={`Cancel ${cancel.which}`}
           confirmation={{
             dryRun: ({ cancelled }) =>
@@ -108,13 +108,12 @@ export function JobActions(props: {
           }}
           operation="cancelJobs"
           input={cancel.input}
-          timeoutMs={TIMEOUT_MS}
           done={({ cancelled }) => `Cancelled: ${jobsText(cancelled)}.`}
-          onDone={onDone}
         />
       )}
       {remove && (
         <Change
+          {...common}
           label={`Remove ${remove.which}`}
           confirmation={{
             dryRun: ({ removed }) =>
@@ -123,9 +122,7 @@ export function JobActions(props: {
           }}
           operation="removeJobs"
           input={remove.input}
-          timeoutMs={TIMEOUT_MS}
           done={({ removed }) => `Removed: ${jobsText(removed)}.`}
-          onDone={onDone}
         />
       )}
     </>

@@ -9,7 +9,7 @@ import { AmountField, Field } from '../parts/fields.js'
 import { FormCard } from '../parts/form-card.js'
 import { Loaded } from '../parts/loaded.js'
 import { usePolled } from '../poll.js'
-import { pageUrl, spanText } from '../words.js'
+import { pageUrl, spanText, withQuery } from '../words.js'
 import { resultIn, storedBodyOf } from './value-draft.js'
 import { useValueField } from './value-field.js'
 
@@ -87,9 +87,15 @@ const NAMES = [
   ['unique', 'Unique name'],
 ] as const
 
-/** Adds a job to a queue, and opens its page. @param props.like  a job to repeat, read with `raw` */
-export function AddForm(props: FormProps & { readonly queue: string; readonly like?: JobInfo }): JSX.Element {
-  const { queue, like, onClose } = props
+/**
+ * Adds a job to a queue, and opens its page.
+ * @param props.queue  undefined: the user names a new queue, whose page then shows how to start a worker
+ * @param props.like   a job to repeat, read with `raw`
+ */
+export function AddForm(props: FormProps & { readonly queue?: string; readonly like?: JobInfo }): JSX.Element {
+  const { like, onClose } = props
+  const [queue, setQueue] = useState(props.queue ?? '')
+  const isNewQueue = props.queue === undefined
   const [field, body] = useValueField(like && storedBodyOf(like))
   const traits = jobTraitsOf(like?.topic ?? '')
   const [options, setOptions] = useState({ ...traits, key: like?.key, unique: like?.name ?? undefined })
@@ -98,6 +104,7 @@ export function AddForm(props: FormProps & { readonly queue: string; readonly li
   const input = { queue, ...options, delayMs, ...body!, headers: { ...copiedHeaders(like), ...body?.headers } }
   const fields = (
     <>
+      {isNewQueue && <Field label="Queue" name="queue" required placeholder="emails" value={queue} onText={setQueue} />}
       {field}
       {NAMES.map(([name, label]) => (
         <Field
@@ -125,7 +132,9 @@ export function AddForm(props: FormProps & { readonly queue: string; readonly li
         done={({ isDuplicate }) =>
           isDuplicate ? 'Not enqueued: this job already has that unique name.' : 'The job is enqueued.'
         }
-        onDone={({ id }) => location.assign(pageUrl('jobs', id))}
+        onDone={({ id }) =>
+          location.assign(isNewQueue ? withQuery(pageUrl('queues', queue), { view: 'workers' }) : pageUrl('jobs', id))
+        }
       />
     </FormCard>
   )

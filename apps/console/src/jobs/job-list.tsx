@@ -1,7 +1,8 @@
 import type { JobCounts, JobInfo } from '@gomq/api'
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import { call } from '../broker.js'
+import { useChangeCount } from '../change-count.js'
 import { Paged } from '../parts/paged.js'
 import { usePolled } from '../poll.js'
 import { inPlace, useFrozen } from '../steady.js'
@@ -17,11 +18,10 @@ interface ListProps {
   /** The group, which may be that of a queue. Undefined: all queues. */
   readonly group: string | undefined
   readonly filter: JobFilter
-  readonly onDone?: () => void
 }
 
 /** The jobs of all queues, a queue or a group: their counts, the filters, and one page of them. */
-export function JobList({ group, filter, onDone }: ListProps): JSX.Element {
+export function JobList({ group, filter }: ListProps): JSX.Element {
   const { state, order: _order, errorKind: _errorKind, ...kept } = filter
   const query = queryOf(group, filter)
   const { queue, kind, tenant, since, until } = query
@@ -36,23 +36,15 @@ export function JobList({ group, filter, onDone }: ListProps): JSX.Element {
     limit: ROWS_MAX,
     valueLength: ROW_TEXT_MAX,
   }
-  const rows = (newest: readonly JobInfo[], refresh: () => void) => (
-    <Rows
-      {...{ group, filter, counts, newest }}
-      onDone={() => {
-        refresh()
-        counted.refresh()
-        onDone?.()
-      }}
-    />
-  )
+  const rows = (newest: readonly JobInfo[]) => <Rows {...{ group, filter, counts, newest }} />
+  const changes = useChangeCount()
   const key = JSON.stringify(filter)
   return (
     <>
       <StateTabs counts={counts} current={state} urlOf={(other) => listUrl(group, { ...kept, state: other })} />
       <FilterBar key={`filter ${key}`} group={group} filter={filter} />
       {isSearch(filter) ? (
-        <JobSearch key={key} input={input}>
+        <JobSearch key={`${key} ${changes}`} input={input}>
           {rows}
         </JobSearch>
       ) : (
@@ -71,13 +63,17 @@ interface Choice {
 }
 
 function Rows(
-  props: Required<ListProps> & { readonly counts: JobCounts | undefined; readonly newest: readonly JobInfo[] },
+  props: ListProps & { readonly counts: JobCounts | undefined; readonly newest: readonly JobInfo[] },
 ): JSX.Element {
-  const { group, counts, filter, newest, onDone } = props
+  const { group, counts, filter, newest } = props
   const { state } = filter
   const [choice, setChoice] = useState<Choice>()
   const [frozenJobs, table] = useFrozen(choice?.jobs ?? newest)
   const [frozenCounts, bar] = useFrozen(counts)
+  useLayoutEffect(() => {
+    setChoice(undefined)
+    for (const area of [bar, table]) area.onPointerLeave()
+  }, [useChangeCount()])
   // Rows must not move away while the user points at them, or chooses among them.
   const { jobs, ids } = choice ?? { jobs: inPlace(frozenJobs, newest, ({ id }) => id).slice(0, ROWS_MAX), ids: [] }
   const choose = (next: readonly string[]) => setChoice(next.length === 0 ? undefined : { jobs, ids: next })
@@ -110,11 +106,6 @@ function Rows(
             filter={filter}
             shown={jobs}
             chosen={jobs.filter(({ id }) => ids.includes(id))}
-            onDone={() => {
-              setChoice(undefined)
-              bar.onPointerLeave()
-              onDone()
-            }}
           />
           {(choice || frozenJobs) && (
             <small class="end">Rows stay in place {choice ? 'while jobs are selected' : 'under the pointer'}.</small>

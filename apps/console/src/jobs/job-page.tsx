@@ -98,7 +98,7 @@ function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () =
       <p class="sub">
         <StateMark state={state} /> {timingText(job, brokerNowMs())} · <a href={groupUrl(group)}>{groupText(group)}</a>
       </p>
-      <JobWait job={job} onDone={onDone} />
+      <JobWait job={job} />
       <div class="cols">
         <section>
           <h2>What happened</h2>

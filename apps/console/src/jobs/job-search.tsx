@@ -28,7 +28,7 @@ interface Search {
 export function JobSearch(props: {
   /** Must not change. */
   readonly input: JobListing
-  readonly children: (jobs: readonly JobInfo[], refresh: () => void) => ComponentChildren
+  readonly children: (jobs: readonly JobInfo[]) => ComponentChildren
 }): JSX.Element {
   const [search, setSearch] = useSearch(props.input)
   const { from, next, jobs, searched, stage, error } = search
@@ -56,7 +56,7 @@ export function JobSearch(props: {
       </p>
       <Failure error={error} />
       {jobs.length > 0 || (stage === 'done' && from === undefined)
-        ? props.children(jobs, () => setSearch(startAt(from)))
+        ? props.children(jobs)
         : stage === 'done' && <p class="empty">No further job matches.</p>}
       <p class="buttons">
         {from !== undefined && button('First page', startAt(undefined))}

@@ -9,7 +9,7 @@ import { groupText, groupUrl, momentText, pageUrl, spanText } from '../words.js'
 import { jobsText } from './job-words.js'
 
 /** Why one job waits. A running job waits for nothing. */
-export function JobWait({ job, onDone }: { readonly job: JobInfo; readonly onDone: () => void }): JSX.Element | null {
+export function JobWait({ job }: { readonly job: JobInfo }): JSX.Element | null {
   const { wait, group, mayChange = false } = job
   if (wait === undefined || wait.reason === 'running') return null
   return (
@@ -19,7 +19,7 @@ export function JobWait({ job, onDone }: { readonly job: JobInfo; readonly onDon
         <strong>It waits for {wait.text}.</strong> It {ageText(wait)}
       </p>
       {/* The job's own buttons end the other waits. */}
-      {(isDueWait(wait) || wait.heldBy) && <WaitRemedy {...{ group, wait, mayChange, onDone }} />}
+      {(isDueWait(wait) || wait.heldBy) && <WaitRemedy {...{ group, wait, mayChange }} />}
     </section>
   )
 }
@@ -36,9 +36,8 @@ export function WaitRemedy(props: {
   readonly group: string
   readonly wait: JobWaitInfo & Pick<QueueWaitInfo, 'others'>
   readonly mayChange: boolean
-  readonly onDone: () => void
 }): JSX.Element | null {
-  const { group, wait, mayChange, onDone } = props
+  const { group, wait, mayChange } = props
   const { reason, tenant, kind, others, heldBy } = wait
   const link = (label: string, to: string | Record<string, string | undefined>) => (
     <a class="button" href={typeof to === 'string' ? to : groupUrl(group, to)}>
@@ -59,7 +58,6 @@ export function WaitRemedy(props: {
           operation={tenant === undefined ? 'setGroup' : 'setTenant'}
           input={{ name: group, isPaused: false, ...(tenant !== undefined && { tenant }) }}
           done={() => `${tenant ?? groupText(group)} is resumed.`}
-          onDone={onDone}
         />
       ) : null
     case 'limit':
@@ -84,7 +82,6 @@ export function WaitRemedy(props: {
           operation="runJobs"
           input={{ queue: groupText(group), states: ['retrying'] }}
           done={({ hurried }) => `Queued: ${jobsText(hurried)}.`}
-          onDone={onDone}
         />
       ) : null
     case 'memory':

@@ -1,6 +1,7 @@
 import type { FoundMessage, InputOf } from '@gomq/api'
 import { BLOCKED_DUE_MS, queueOf } from '@gomq/protocol'
 import type { JSX } from 'preact'
+import { useChangeCount } from '../change-count.js'
 import { brokerNowMs } from '../clock.js'
 import { StateMark } from '../jobs/job-table.js'
 import { Loaded } from '../parts/loaded.js'
@@ -12,8 +13,7 @@ import { useMessageSearch } from './message-search.js'
 /** Above this size, a value's size is shown next to its preview. */
 const LONG_BYTES = 10_000
 
-/** Messages that a search finds, the newest first, and how far back it has searched. */
-export function FoundMessages(props: {
+interface SearchProps {
   readonly query: InputOf<'searchMessages'>
   /** Shown if nothing is found; by default nothing is shown. */
   readonly empty?: string
@@ -22,7 +22,14 @@ export function FoundMessages(props: {
   /** Whether the table has a column for the topic. */
   readonly hasTopics?: boolean
   readonly everyMs?: number
-}): JSX.Element {
+}
+
+/** Messages that a search finds, the newest first, and how far back it has searched. A change begins it again. */
+export function FoundMessages(props: SearchProps): JSX.Element {
+  return <Search key={useChangeCount()} {...props} />
+}
+
+function Search(props: SearchProps): JSX.Element {
   const { query, empty, title, hasTopics = false, everyMs = 0 } = props
   const search = useMessageSearch(query, everyMs)
   return (

@@ -108,7 +108,7 @@ function worstFirst(groups: readonly GroupInfo[]): GroupInfo[] {
   return [...groups].sort((a, b) => b.dead - a.dead || b.lagSec - a.lagSec || b.waiting - a.waiting)
 }
 
-/** A command that publishes a message, while the broker has none. */
+/** Leads to the first job, and shows a command that publishes a message, while the broker has none. */
 function FirstMessage(): JSX.Element | null {
   const levels = usePolled(call('listTopicLevels', { limit: 1 }))
   if (levels.answer?.items.length !== 0) return null
@@ -116,7 +116,10 @@ function FirstMessage(): JSX.Element | null {
   const login = user === undefined ? '' : `-u '${user.replaceAll("'", "'\\''")}' `
   return (
     <>
-      <h2>No message is stored yet. Publish the first one:</h2>
+      <h2>Nothing is stored yet</h2>
+      <p class="sub">
+        <a href={pageUrl('queues')}>Begin with a job in a queue</a>, or publish a message:
+      </p>
       <pre class="copy">
         {`curl ${login}${new URL(`.${PUBLISH_ENDPOINT.path}`, location.href)} -H 'content-type: application/json' -d '{"topic": "hello", "body": "world"}'`}
       </pre>

@@ -2,9 +2,11 @@ import { type AnswerOf, OPERATIONS, type OperationName } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { ask, call, onceHeader } from '../broker.js'
+import { countChange } from '../change-count.js'
 import { showNotice } from '../notice.js'
 import { RequestError } from '../request-error.js'
 import { forgetPassword, ownPasswordHeader } from '../session.js'
+import { type Login, signInAfter } from '../sign-in.js'
 import { type Confirmation, confirmationOf, type Proposal, sentencesOf } from './confirmation.js'
 import { useForm } from './form.js'
 import { Failure } from './loaded.js'
@@ -27,6 +29,13 @@ interface ChangeProps<Name extends OperationName> extends Proposal<Name> {
   readonly about?: string | number
   /** For a change that may take longer than other requests. */
   readonly timeoutMs?: number
+  /**
+   * What the user has chosen, as a JSON value. An open confirmation closes when it changes. By default it is the input,
+   * or for the main button of a form its edits. Give it if polling changes parts of the input.
+   */
+  readonly subject?: unknown
+  /** For a change that ends the session: the page signs in again with this login. */
+  readonly nextLogin?: Login
   readonly onDone?: (answer: AnswerOf<Name>) => void
 }
 
@@ -37,21 +46,25 @@ interface Dialog<Name extends OperationName> {
   readonly change: ChangeProps<Name>
   /** One key for each confirmation, so that a second Yes after a lost answer does not repeat the change. */
   readonly once: Record<string, string>
-  /** The edits of the form until then. Another edit closes the dialog. */
-  readonly edits: number
+  /** Another subject closes the dialog. */
+  readonly subject: string
 }
 
 /**
  * A button that changes something. The first press shows a confirmation, and the second one makes the change that the
  * confirmation has described. A dry run is repeated before the change, and asks again if it affects more by then. If
- * the session's token does not suffice for the operation, the button first asks for the password.
+ * the session's token does not suffice for the operation, the button first asks for the password. After the change,
+ * the page reads all its answers again.
  */
 export function Change<Name extends OperationName>(props: ChangeProps<Name>): JSX.Element {
   const { label, operation, isMain = false, isSubmit = false, isDisabled = false, about, timeoutMs, onDone } = props
   const { edits, isComplete } = useForm()
   const { isBusy, error, run } = useAction()
   const [last, setDialog] = useState<Dialog<Name> | null>()
-  const dialog = last?.edits === edits ? last : undefined
+  const subject = JSON.stringify([operation, edits, props.subject ?? (isSubmit || props.input)])
+  const dialog = last?.subject === subject ? last : undefined
+  // The dialog must not come back with its subject.
+  if (last && dialog === undefined) setDialog(undefined)
   const open = useRef(dialog)
   open.current = dialog
   const close = () => setDialog(null)
@@ -59,7 +72,7 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
 
   /** Runs a step with the headers that the operation needs, or asks for the password. */
   const authorized = (step: (headers: Record<string, string>) => Promise<void>) => {
-    const askPassword = () => setDialog({ change: props, once: {}, edits })
+    const askPassword = () => setDialog({ change: props, once: {}, subject })
     const headers = needsPassword ? ownPasswordHeader() : {}
     if (headers === undefined) return askPassword()
     const handleFailure = (failure: RequestError) => {
@@ -79,7 +92,7 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
         confirmation: await confirmationOf(props, { headers, timeoutMs }),
         change: props,
         once: onceHeader(),
-        edits,
+        subject,
       })
     })
   const confirm = () =>
@@ -97,12 +110,10 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
       }
       let note = ''
       const onWarning = (text: string) => (note = ` Note: ${text}.`)
-      const answer = await ask(call(change.operation, input), {
-        headers: { ...once, ...headers },
-        timeoutMs,
-        onWarning,
-      })
+      const make = () => ask(call(change.operation, input), { headers: { ...once, ...headers }, timeoutMs, onWarning })
+      const answer = await (change.nextLogin ? signInAfter(make, change.nextLogin) : make())
       close()
+      countChange()
       showNotice(change.done(answer) + sentencesOf(answer) + note)
       onDone?.(answer)
     })

@@ -2,6 +2,7 @@ import type { ComponentChildren, JSX } from 'preact'
 import { useId, useState } from 'preact/hooks'
 import { type Typed, typedOf, type Unit } from '../amounts.js'
 import { useForm } from './form.js'
+import { withLineEndsOf, withLineFeeds } from './line-ends.js'
 
 interface TextProps {
   readonly label: string
@@ -60,7 +61,7 @@ export function Field(
   )
 }
 
-/** A field for a payload, which is not trimmed. */
+/** A field for a payload, which is not trimmed and keeps its line ends. */
 export function PayloadField(props: TextProps & { readonly rows: number }): JSX.Element {
   const { label, rows, value, onText } = props
   const [attributes, error] = useError(props)
@@ -69,10 +70,11 @@ export function PayloadField(props: TextProps & { readonly rows: number }): JSX.
       <label>
         {label}
         <textarea
-          {...{ rows, value }}
+          rows={rows}
+          value={withLineFeeds(value)}
           {...attributes}
           spellcheck={false}
-          onInput={(event) => onText(event.currentTarget.value)}
+          onInput={(event) => onText(withLineEndsOf(value, event.currentTarget.value))}
         />
       </label>
       {error}

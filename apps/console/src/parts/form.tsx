@@ -51,7 +51,7 @@ export function Form(props: { readonly class?: string; readonly children: Compon
     show(
       refusalOf(
         error,
-        inputs().map(({ name, value, dataset }) => ({ name, value, label: dataset['label']! })),
+        inputs().map(({ name, dataset }) => ({ name, label: dataset['label']! })),
       ),
     )
   const handleInput = () => {

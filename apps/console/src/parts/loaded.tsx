@@ -4,7 +4,7 @@ import type { RequestError } from '../request-error.js'
 
 /**
  * Shows an answer when it has arrived, or the reason why there is none. The last answer stays while the broker cannot
- * be reached.
+ * be reached, and goes when its subject is removed.
  */
 export function Loaded<Answer>(props: {
   readonly from: Polled<Answer>
@@ -13,17 +13,21 @@ export function Loaded<Answer>(props: {
   const { answer, error } = props.from
   return (
     <>
-      <Failure error={error} />
+      <Failure error={error} isCalm={error?.isFinal} />
       {answer !== undefined ? props.children(answer) : error === undefined && <p class="dim">Loading…</p>}
     </>
   )
 }
 
 /** Shows why a request has failed. A missing permission is not styled as an error, because it needs no fix. */
-export function Failure({ error }: { readonly error: RequestError | undefined }): JSX.Element | null {
+export function Failure(props: {
+  readonly error: RequestError | undefined
+  readonly isCalm?: boolean | undefined
+}): JSX.Element | null {
+  const { error, isCalm = error?.isForbidden } = props
   if (error === undefined) return null
   return (
-    <p class={error.isForbidden ? 'dim' : 'bad'} role="alert">
+    <p class={isCalm ? 'dim' : 'bad'} role="alert">
       {error.message}
     </p>
   )

@@ -12,8 +12,7 @@ export function Paged<Name extends ListName>(props: {
   readonly input: NoInfer<InputOf<Name>>
   /** Leaves out other entries. */
   readonly only?: (entry: EntryOf<Name>) => boolean
-  /** Shows the entries. Call `refresh` after changing them. */
-  readonly children: (entries: readonly EntryOf<Name>[], refresh: () => void) => ComponentChildren
+  readonly children: (entries: readonly EntryOf<Name>[]) => ComponentChildren
 }): JSX.Element {
   const { list, input, only = () => true, children } = props
   const [{ after, hasTurned }, setPlace] = usePlace<{ after?: string | undefined; hasTurned?: boolean }>(
@@ -37,7 +36,7 @@ export function Paged<Name extends ListName>(props: {
     <Loaded from={skipTo === undefined && !isPastEnd ? page : { ...page, answer: undefined }}>
       {({ next }) => (
         <>
-          {children(entries, page.refresh)}
+          {children(entries)}
           {(after !== undefined || next !== undefined) && (
             <p class="buttons">
               {after !== undefined && (

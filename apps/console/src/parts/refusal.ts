@@ -1,12 +1,11 @@
 import { durationText } from '@gomq/api'
 import type { RequestError } from '../request-error.js'
 
-/** A field of a form, with its content. */
-export interface FilledField {
+/** A field of a form. */
+export interface FormField {
   /** As in the broker's API, such as `rate.burst`. */
   readonly name: string
   readonly label: string
-  readonly value: string
 }
 
 /** An error in the words of a form. */
@@ -16,31 +15,17 @@ export interface Refusal {
   readonly text: string
 }
 
-/**
- * Finds the field that an error concerns. The broker's refusals name their field, or quote its value.
- * @returns undefined if it concerns none of these
- */
-export function refusalOf(
-  { message, field, status }: RequestError,
-  fields: readonly FilledField[],
-): Refusal | undefined {
-  if (field !== undefined) return fields.some(({ name }) => name === field) ? { name: field, text: message } : undefined
-  if (status < 400 || status >= 500) return undefined
-  const [cause = ''] = message.split('; ')
-  const subject =
-    /^(?:The (?:queue's|group's|field) )?(\w+(?:\.\w+)*)(?:\[\d+])? (?=(?:is|has|must|begins|holds)\b)/.exec(cause)
-  const path = subject?.[1]?.toLowerCase()
-  const named = fields.find(({ name }) => name.toLowerCase() === path)
-  if (named !== undefined)
-    return {
-      name: named.name,
-      text: `${named.label} ${withDurations(inWordsOf(fields, message.slice(subject![0].length)), named.name)}`,
-    }
-  const quoted = [...cause.matchAll(/"(?:[^"\\]|\\.)*"/g)].map(([text]) => text)
-  const holds = (value: string) => value !== '' && quoted.includes(JSON.stringify(value))
-  const found =
-    fields.find(({ value }) => holds(value.trim())) ?? fields.find(({ value }) => value.split(/[\s,]+/).some(holds))
-  return found && { name: found.name, text: inWordsOf(fields, message) }
+/** The error at the field that it names; undefined if that is none of these. */
+export function refusalOf({ message, field }: RequestError, fields: readonly FormField[]): Refusal | undefined {
+  const named = fields.find(({ name }) => name === field)
+  if (named === undefined) return undefined
+  const { name, label } = named
+  const subject = new RegExp(
+    `^(The (\\w+'s|field) )?${RegExp.escape(name)} (?=(is|has|must|begins|holds|cannot) )`,
+    'i',
+  )
+  const text = inWordsOf(fields, message.replace(subject, ''))
+  return { name, text: subject.test(message) ? `${label} ${withDurations(text, name)}` : text }
 }
 
 /** The broker's numbers for a duration are in the unit that its name ends with. */
@@ -53,7 +38,7 @@ function withDurations(text: string, name: string): string {
 }
 
 /** Replaces names such as `firstMs` by their labels, and leaves out advice that is for programs and gomqctl. */
-function inWordsOf(fields: readonly FilledField[], text: string): string {
+function inWordsOf(fields: readonly FormField[], text: string): string {
   const labelled = text.replace(/"(?:[^"\\]|\\.)*"|\b[a-z]+[A-Z]\w*/g, (word) => {
     const field = fields.find(({ name }) => name.split('.').at(-1) === word)
     return field === undefined ? word : `“${field.label}”`

@@ -22,6 +22,7 @@ import { countText, groupUrl, momentText } from '../words.js'
 import { healthOf, type QueueFacts } from './health.js'
 import { JobErrors } from './job-errors.js'
 import { QueueStatus } from './queue-status.js'
+import { WorkerExample } from './worker-example.js'
 
 /** A queue that has finished no job for this long is idle, as in the list of queues. */
 const RECENT_MS = 300_000
@@ -49,16 +50,12 @@ export function QueuePage(props: {
   // The broker does not tell a mere producer whether the queue exists.
   const isProducer = groups.error?.status === 404 && mayPublish && !mayAdminister
   const view = VIEWS.find(([known]) => known === query['view'])?.[0]
-  const known = usePolled(call('getTroubles', { group: groupName }))
-  const troubles = known.answer?.troubles
+  const troubles = usePolled(call('getTroubles', { group: groupName })).answer?.troubles
   const stats = usePolled(call('getGroupStats', { name: groupName }), 5000).answer
   // The errors are those of all dead jobs, so their numbers would not fit a filtered list.
   const showsErrors =
     filter.state === 'dead' &&
     !(filter.since || filter.until || filter.text || filter.kind || filter.tenant || filter.key || filter.id)
-  const refresh = () => {
-    for (const polled of [groups, known]) polled.refresh()
-  }
   return (
     <>
       <header>
@@ -73,7 +70,7 @@ export function QueuePage(props: {
         {(group || isProducer) && (
           <div class="buttons">
             {mayPublish && button}
-            {group?.mayChange && <PauseButton group={group} onDone={groups.refresh} />}
+            {group?.mayChange && <PauseButton group={group} />}
           </div>
         )}
       </header>
@@ -103,24 +100,25 @@ export function QueuePage(props: {
                     {showsErrors && group.dead > 0 ? (
                       <JobErrors group={groupName} filter={filter} />
                     ) : (
-                      <QueueStatus queue={group} troubles={troubles ?? []} onDone={refresh} />
+                      <QueueStatus queue={group} troubles={troubles ?? []} />
                     )}
                     <Throughput stats={stats} />
                   </div>
-                  <JobList group={groupName} filter={filter} onDone={refresh} />
+                  <JobList group={groupName} filter={filter} />
                 </>
               )}
               {view === 'charts' && <GroupHistory name={groupName} />}
               {view === 'tenants' && <GroupTenants group={group} tenant={filter.tenant} />}
               {view === 'workers' && <Consumers group={group} />}
+              {view === 'workers' && group.members === 0 && <WorkerExample queue={name} />}
               {view === 'settings' && (
                 <>
-                  <GroupSettings group={group} onDone={groups.refresh} />
+                  <GroupSettings group={group} />
                   {group.mayChange && (
                     <>
                       <h2>Purge or delete</h2>
                       <div class="buttons">
-                        <RemovalButtons group={group} onDone={groups.refresh} />
+                        <RemovalButtons group={group} />
                       </div>
                     </>
                   )}

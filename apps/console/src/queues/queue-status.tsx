@@ -20,12 +20,8 @@ interface Line {
 }
 
 /** The alerts of a queue and why its jobs wait, the worst first, each with what to do. */
-export function QueueStatus(props: {
-  readonly queue: GroupInfo
-  readonly troubles: readonly Trouble[]
-  readonly onDone: () => void
-}): JSX.Element {
-  const { queue, troubles, onDone } = props
+export function QueueStatus(props: { readonly queue: GroupInfo; readonly troubles: readonly Trouble[] }): JSX.Element {
+  const { queue, troubles } = props
   const { name, waits = [], dead, mayChange } = queue
   const lines = troubles
     .filter(({ kind }) => !REPEATED.includes(kind))
@@ -52,7 +48,7 @@ export function QueueStatus(props: {
           </small>
         </>
       ),
-      remedy: <WaitRemedy group={name} {...{ wait, mayChange, onDone }} />,
+      remedy: <WaitRemedy group={name} {...{ wait, mayChange }} />,
     })
   }
   if (dead > 0)

@@ -1,9 +1,12 @@
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
+import { AddForm } from '../jobs/job-forms.js'
+import { useFormButton } from '../parts/form-card.js'
 import { Heading } from '../parts/heading.js'
 import { Failure, Loaded } from '../parts/loaded.js'
 import { Switch } from '../parts/switch.js'
+import { usePermissions } from '../permissions.js'
+import { usePlace } from '../place.js'
 import { usePolled } from '../poll.js'
 import { countText } from '../words.js'
 import { isInTrouble } from './health.js'
@@ -17,9 +20,12 @@ const ROWS = 50
 export function QueuesPage(): JSX.Element {
   const known = usePolled(call('getTroubles', {}))
   const queues = useQueueRows(known.answer?.troubles)
-  const [text, setText] = useState('')
-  const [which, setWhich] = useState<'all' | 'troubled'>('all')
-  const [rowsMax, setRowsMax] = useState(ROWS)
+  const [typed, setTyped] = usePlace('filter', '')
+  const text = typed.trim().toLowerCase()
+  const [which, setWhich] = usePlace<'all' | 'troubled'>('which', 'all')
+  const [rowsMax, setRowsMax] = usePlace('rows', ROWS)
+  const [addButton, closeAdd] = useFormButton('Enqueue the first job')
+  const { mayPublish } = usePermissions()
   const all = (queues.answer ?? []).filter(({ name, label, reason }) =>
     `${name} ${label} ${reason}`.toLowerCase().includes(text),
   )
@@ -42,7 +48,8 @@ export function QueuesPage(): JSX.Element {
             type="search"
             aria-label="Filter queues"
             placeholder="Name or reason"
-            onInput={(event) => setText(event.currentTarget.value.trim().toLowerCase())}
+            value={typed}
+            onInput={(event) => setTyped(event.currentTarget.value)}
           />
         </div>
       </header>
@@ -62,6 +69,8 @@ export function QueuesPage(): JSX.Element {
           />
         )}
       </Loaded>
+      {mayPublish && queues.answer?.length === 0 && <p class="buttons">{addButton}</p>}
+      {closeAdd && <AddForm onClose={closeAdd} />}
       {listed.length > rowsMax && (
         <p class="buttons">
           <button type="button" onClick={() => setRowsMax(rowsMax + 2 * ROWS)}>

@@ -2,7 +2,7 @@ import { durationText, type ScheduleDetails } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { DURATION, typedOf } from '../amounts.js'
-import { call } from '../broker.js'
+import { ask, call } from '../broker.js'
 import { Change } from '../parts/change.js'
 import { CheckField, ChoiceField, Field, PayloadField } from '../parts/fields.js'
 import { FormCard } from '../parts/form-card.js'
@@ -24,7 +24,8 @@ export function ScheduleForm(props: {
 }): JSX.Element {
   const { old, onDone } = props
   const { message } = old ?? {}
-  const first = {
+  // `old` may be read again, and the edits must still be told from what the form began with.
+  const [first] = useState({
     name: old?.name ?? '',
     isForQueue: old === undefined || old.queue !== undefined,
     target: '',
@@ -38,7 +39,7 @@ export function ScheduleForm(props: {
           ? JSON.stringify(message.value, null, 2)
           : String(message.value),
     isJson: message?.encoding === 'json',
-  }
+  })
   const [form, setForm] = useState(first)
   const set = (change: Partial<typeof form>) => setForm((before) => ({ ...before, ...change }))
   const { name, target, when, zone, isForQueue } = form
@@ -65,7 +66,10 @@ export function ScheduleForm(props: {
       onText={(text) => set({ [key]: text })}
     />
   )
-  const change = { label: 'Save', isSubmit: true, isDisabled: body === undefined, onDone }
+  // A stored zone is accepted, even if it is too ambiguous for a new schedule.
+  const newZone = zone === old?.timeZone ? undefined : zone || undefined
+  const check = () => isCron && hasNewTimes && ask(call('checkCron', { cron: when, timeZone: newZone }))
+  const change = { label: 'Save', isSubmit: true, check, isDisabled: body === undefined, onDone }
   const done = ({ name, warning, pin }: ScheduleDetails) =>
     `${name} is saved.${pin ? ' It is pinned.' : ''}${warning ? ` Note: ${warning}.` : ''}`
   const fields = (

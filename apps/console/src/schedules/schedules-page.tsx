@@ -38,7 +38,7 @@ export function SchedulesPage({ query }: { readonly query: Readonly<Record<strin
         <Field label="Filter schedules" value={typed} placeholder="part of a name" onText={setTyped} />
       </div>
       <Paged key={contains} list="listSchedules" input={{ contains }}>
-        {(schedules, refresh) => (
+        {(schedules) => (
           <Table
             label="Schedules"
             entries={schedules}
@@ -70,7 +70,7 @@ export function SchedulesPage({ query }: { readonly query: Readonly<Record<strin
               { head: 'Last runs', cell: (schedule) => <LastRuns schedule={schedule} /> },
               {
                 head: '',
-                cell: (schedule) => schedule.mayChange && <Buttons schedule={schedule} onDone={refresh} />,
+                cell: (schedule) => schedule.mayChange && <Buttons schedule={schedule} />,
               },
             ]}
           />
@@ -129,7 +129,7 @@ function timesText({ cron, timeZone, everyMs, spreadMs }: ScheduleSettings): str
   return spreadMs ? `${times}, spread over ${spanText(spreadMs / 1000)}` : times
 }
 
-function Buttons(props: { readonly schedule: ScheduleDetails; readonly onDone: () => void }): JSX.Element {
+function Buttons(props: { readonly schedule: ScheduleDetails }): JSX.Element {
   const { name, isPaused, pin } = props.schedule
   const button = (
     label: string,
@@ -144,7 +144,6 @@ function Buttons(props: { readonly schedule: ScheduleDetails; readonly onDone: (
       operation={operation}
       input={{ name }}
       done={() => done}
-      onDone={props.onDone}
     />
   )
   return (
@@ -161,7 +160,6 @@ function Buttons(props: { readonly schedule: ScheduleDetails; readonly onDone: (
           operation="editSchedule"
           input={{ name, unpin: true }}
           done={() => `${name} is unpinned.`}
-          onDone={props.onDone}
         />
       )}
       {button('Delete', `Delete ${name}? Its published messages stay.`, 'deleteSchedule', `${name} is deleted.`)}

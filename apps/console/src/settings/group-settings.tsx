@@ -14,11 +14,11 @@ import { settingsOf } from './setting-table.js'
 import { useSettingsForm } from './settings-form.js'
 
 /** The settings of a group or a queue as a form. */
-export function GroupSettings(props: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
-  const { group, onDone } = props
+export function GroupSettings(props: { readonly group: GroupInfo }): JSX.Element {
+  const { group } = props
   const { name, mayChange } = group
   const form = useSettingsForm(settingsOf(group), group, !mayChange, (setting) => (
-    <SettingPin {...{ group, setting, onDone }} />
+    <SettingPin {...{ group, setting }} />
   ))
   const [pin, setPin] = useState(true)
   // A pinned setting would ignore a change that neither pins nor unpins it.
@@ -52,13 +52,10 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
             operation="setGroup"
             input={{ name, ...form.input, ...(isOfQueue(name) && pinning) }}
             done={() => `The settings of ${groupText(name)} are saved.`}
-            onDone={() => {
-              form.reset()
-              onDone()
-            }}
+            onDone={form.reset}
           />
           {isOfQueue(name) && <CheckField label="Pin, so that no worker undoes it" isChecked={pin} onChange={setPin} />}
-          {group.rate && <ResetUsed group={name} onDone={onDone} />}
+          {group.rate && <ResetUsed group={name} />}
         </div>
       )}
     </Form>

@@ -6,12 +6,8 @@ import { Fields } from './setting.js'
 import { settingsOf } from './setting-table.js'
 
 /** Who has pinned a setting of a queue, and its value without the pin. Nothing if it is not pinned. */
-export function SettingPin(props: {
-  readonly group: GroupInfo
-  readonly setting: string
-  readonly onDone: () => void
-}): JSX.Element | null {
-  const { group, setting, onDone } = props
+export function SettingPin(props: { readonly group: GroupInfo; readonly setting: string }): JSX.Element | null {
+  const { group, setting } = props
   const pin = group.pins?.find((each) => each.setting === setting)
   if (pin === undefined) return null
   const { title } = settingsOf(group)[setting]!
@@ -31,7 +27,6 @@ export function SettingPin(props: {
           operation="setGroup"
           input={{ name: group.name, unpin: [pin.setting] }}
           done={() => `The setting ${title} is unpinned.`}
-          onDone={onDone}
         />
       )}
     </div>

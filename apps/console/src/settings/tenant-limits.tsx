@@ -28,21 +28,12 @@ const LIMITS: Readonly<Record<string, Setting<Tenant, unknown>>> = {
 interface LimitsProps {
   readonly group: string
   readonly onClose: () => void
-  readonly onDone: () => void
 }
 
 /** The limits of one tenant as a form. The tenant need not have any work. */
 export function TenantLimits({ name, ...props }: LimitsProps & { readonly name: string }): JSX.Element {
   const found = usePolled(call('listTenants', { name: props.group, tenant: name }))
-  const refresh = () => {
-    found.refresh()
-    props.onDone()
-  }
-  return (
-    <Loaded from={found}>
-      {({ items: [tenant] }) => tenant && <LimitsForm {...props} tenant={tenant} onDone={refresh} />}
-    </Loaded>
-  )
+  return <Loaded from={found}>{({ items: [tenant] }) => tenant && <LimitsForm {...props} tenant={tenant} />}</Loaded>
 }
 
 function LimitsForm(props: LimitsProps & { readonly tenant: Tenant }): JSX.Element {
@@ -52,10 +43,7 @@ function LimitsForm(props: LimitsProps & { readonly tenant: Tenant }): JSX.Eleme
   const change = {
     operation: 'setTenant',
     done: () => 'The limits are saved.',
-    onDone: () => {
-      form.reset()
-      props.onDone()
-    },
+    onDone: form.reset,
   } as const
   return (
     <FormCard
@@ -79,7 +67,7 @@ function LimitsForm(props: LimitsProps & { readonly tenant: Tenant }): JSX.Eleme
           input={{ ...target, inWorkMax: null, rate: null }}
         />
       )}
-      {tenant.rate && <ResetUsed group={group} tenant={tenant.name} onDone={props.onDone} />}
+      {tenant.rate && <ResetUsed group={group} tenant={tenant.name} />}
     </FormCard>
   )
 }

@@ -1,7 +1,8 @@
 import type { MessageJson } from '@gomq/api'
 import type { JSX } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import { HEALTH } from '../broker.js'
+import { useChangeCount } from '../change-count.js'
 import { MessageLink } from '../messages/message-link.js'
 import { Failure } from '../parts/loaded.js'
 import { Moment } from '../parts/moment.js'
@@ -28,6 +29,8 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
   const [gap, setGap] = useState<string>()
   // A stream from a frozen broker looks like a quiet topic.
   const health = usePolled(HEALTH)
+  // The change may have erased them.
+  useLayoutEffect(() => setMessages([]), [useChangeCount()])
   useEffect(() => {
     let abort: AbortController | undefined
     let timer: ReturnType<typeof setTimeout> | undefined

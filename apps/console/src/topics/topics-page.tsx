@@ -15,6 +15,7 @@ import { Field } from '../parts/fields.js'
 import { Heading } from '../parts/heading.js'
 import { Loaded } from '../parts/loaded.js'
 import { Empty } from '../parts/table.js'
+import { usePlace } from '../place.js'
 import { usePolled } from '../poll.js'
 import { useDebounced } from '../use-debounced.js'
 import { bytesText, countText, messagesText, namesText, pageUrl, spanText } from '../words.js'
@@ -33,7 +34,7 @@ const INTERVAL_MS = 10_000
 
 /** The topics as a tree, limited to those that begin with the typed text. */
 export function TopicsPage(): JSX.Element {
-  const [typed, setTyped] = useState('')
+  const [typed, setTyped] = usePlace('filter', '')
   const from = useDebounced(typed.replace(/[+#].*/, ''))
   const under = from.slice(0, from.lastIndexOf('/') + 1)
   const [published, setPublished] = useState(0)

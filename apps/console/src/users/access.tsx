@@ -22,7 +22,8 @@ export function useAccess(): Access {
   const offer = usePolled(OFFER).answer
   const hasPassword = signedInUser() !== undefined && !isSingleSignOn()
   return {
-    isKnown: users !== undefined && offer !== undefined,
+    // A user's list has that user, unless it is from before the sign-in.
+    isKnown: users !== undefined && offer !== undefined && (users.length > 0 || !hasPassword),
     hasUsers: signedInUser() !== undefined || (offer && offer.hasUsers !== false),
     mayChangeAll: hasPassword && users?.[0]?.mayChange === true,
     hasPassword,

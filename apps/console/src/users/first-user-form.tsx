@@ -1,19 +1,17 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
-import { showNotice } from '../notice.js'
 import { Change } from '../parts/change.js'
 import { CheckField, Field } from '../parts/fields.js'
 import { Form } from '../parts/form.js'
 import { usePolled } from '../poll.js'
-import { signIn } from '../sign-in.js'
 import { countText } from '../words.js'
+import { checkPassword, PasswordField } from './password-field.js'
 
 const ALL = ['#']
 
 /** Adds the first administrator, and signs in. The password is chosen, because a generated one could get lost. */
-export function FirstUserForm(): JSX.Element | null {
-  const [isAdded, setAdded] = useState(false)
+export function FirstUserForm(): JSX.Element {
   const [name, setName] = useState('')
   const [password, setPassword] = useState('')
   const [keepAnonymous, setKeepAnonymous] = useState(false)
@@ -24,16 +22,6 @@ export function FirstUserForm(): JSX.Element | null {
   const consequence = keepAnonymous
     ? `Clients without a login${connected} keep working, until you remove the user anonymous.`
     : `All clients without a login${connected} are disconnected.`
-  const done = () => `${name} is added.`
-  const handleDone = () => {
-    setAdded(true)
-    // If this fails, the next request leads to the sign-in page.
-    signIn(name, password).then(
-      () => showNotice(done()),
-      () => undefined,
-    )
-  }
-  if (isAdded) return null
   return (
     <>
       <p class="sub">
@@ -43,25 +31,17 @@ export function FirstUserForm(): JSX.Element | null {
       <h2>Add the first user</h2>
       <Form class="fields">
         <Field label="Name" name="name" required autocomplete="off" value={name} onText={setName} />
-        <Field
-          label="Password"
-          name="password"
-          type="password"
-          required
-          autocomplete="new-password"
-          placeholder="at least 8 characters"
-          value={password}
-          onText={setPassword}
-        />
+        <PasswordField value={password} onText={setPassword} />
         <CheckField label="Keep clients without a login" isChecked={keepAnonymous} onChange={setKeepAnonymous} />
         <Change
           isSubmit
           label="Add"
+          check={() => checkPassword(password)}
           confirmation={`Add ${name} as an administrator? ${consequence}`}
           operation="addUser"
           input={{ name, password, publish: ALL, subscribe: ALL, administer: ALL, keepAnonymous }}
-          done={done}
-          onDone={handleDone}
+          nextLogin={{ name, password }}
+          done={() => `${name} is added.`}
         />
       </Form>
     </>

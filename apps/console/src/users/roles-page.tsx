@@ -1,15 +1,12 @@
 import type { RoleInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { ask, call } from '../broker.js'
 import { Change } from '../parts/change.js'
 import { Field } from '../parts/fields.js'
 import { FormCard, OpenButton, useFormButton } from '../parts/form-card.js'
 import { Heading } from '../parts/heading.js'
 import { Paged } from '../parts/paged.js'
 import { Table } from '../parts/table.js'
-import { RequestError } from '../request-error.js'
-import { cursorBefore } from '../words.js'
 import { AccessNote, useAccess } from './access.js'
 import { Permissions, permissionsText, usePermissionFields } from './permission-fields.js'
 
@@ -26,12 +23,10 @@ export function RolesPage(): JSX.Element {
       </header>
       <AccessNote access={access} what="roles" />
       <Paged list="listRoles" input={{}}>
-        {(roles, refresh) => (
+        {(roles) => (
           <>
-            {closeAdd && <RoleForm onClose={closeAdd} onDone={refresh} />}
-            {edited && (
-              <RoleForm key={edited.name} old={edited} onClose={() => setEdited(undefined)} onDone={refresh} />
-            )}
+            {closeAdd && <RoleForm onClose={closeAdd} />}
+            {edited && <RoleForm key={edited.name} old={edited} onClose={() => setEdited(undefined)} />}
             <Table
               label="Roles"
               entries={roles}
@@ -53,7 +48,6 @@ export function RolesPage(): JSX.Element {
                           operation="deleteRole"
                           input={{ name: role.name }}
                           done={() => `The role ${role.name} is removed.`}
-                          onDone={refresh}
                         />
                       </div>
                     ),
@@ -67,26 +61,11 @@ export function RolesPage(): JSX.Element {
   )
 }
 
-function RoleForm(props: {
-  readonly old?: RoleInfo
-  readonly onClose: () => void
-  readonly onDone: () => void
-}): JSX.Element {
+function RoleForm(props: { readonly old?: RoleInfo; readonly onClose: () => void }): JSX.Element {
   const { old, onClose } = props
   const [name, setName] = useState(old?.name ?? '')
   const [permissionFields, edits] = usePermissionFields(old ?? {})
   const role = { ...old, ...edits, name }
-  // The broker replaces the whole role, whatever another administrator has stored meanwhile.
-  const check = async () => {
-    const { items } = await ask(call('listRoles', { after: cursorBefore(name) || undefined, limit: 1 }))
-    const stored = items.find((each) => each.name === name)
-    // After a lost answer, the role that is stored is the user's own.
-    if (stored === undefined || [old, role].some((each) => each && permissionsText(each) === permissionsText(stored)))
-      return
-    if (old === undefined)
-      throw new RequestError('A role has this name already. Edit it, or choose another name.', 0, 'name')
-    throw new RequestError('The role was changed meanwhile. Close this form, and edit it again.')
-  }
   const fields = (
     <>
       {old === undefined && (
@@ -101,15 +80,11 @@ function RoleForm(props: {
         isSubmit
         label={old ? 'Save' : 'Add'}
         isDisabled={old !== undefined && Object.keys(edits).length === 0}
-        check={check}
         confirmation={`${old ? 'Change' : 'Add'} the role ${name}? Its users may ${permissionsText(role) || 'do nothing by it'}.`}
         operation="setRole"
-        input={role}
+        input={{ ...role, ifUnchanged: old ?? null }}
         done={() => `The role ${name} is saved.`}
-        onDone={() => {
-          props.onDone()
-          onClose()
-        }}
+        onDone={onClose}
       />
     </FormCard>
   )

@@ -25,9 +25,9 @@ export function TokensPage(): JSX.Element {
       </header>
       <AccessNote access={access} what="tokens" />
       <Paged list="listTokens" input={{}}>
-        {(tokens, refresh) => (
+        {(tokens) => (
           <>
-            {closeAdd && <TokenForm isForAnyUser={access.mayChangeAll} onClose={closeAdd} onDone={refresh} />}
+            {closeAdd && <TokenForm isForAnyUser={access.mayChangeAll} onClose={closeAdd} />}
             <Table
               label="Tokens"
               entries={tokens}
@@ -58,7 +58,6 @@ export function TokensPage(): JSX.Element {
                         operation="revokeToken"
                         input={{ user, name }}
                         done={() => `The token ${name} is revoked.`}
-                        onDone={refresh}
                       />
                     ),
                 },
@@ -75,11 +74,7 @@ function isOfSession({ user, name }: { readonly user: string; readonly name: str
   return user === signedInUser() && name === tokenName()
 }
 
-function TokenForm(props: {
-  readonly isForAnyUser: boolean
-  readonly onClose: () => void
-  readonly onDone: () => void
-}): JSX.Element {
+function TokenForm(props: { readonly isForAnyUser: boolean; readonly onClose: () => void }): JSX.Element {
   const { isForAnyUser, onClose } = props
   const [name, setName] = useState('')
   const [user, setUser] = useState(signedInUser()!)
@@ -117,7 +112,6 @@ function TokenForm(props: {
         onDone={({ token, accessKeyId }) => {
           if (accessKeyId !== undefined) showSecret(`The access key id of ${name}`, accessKeyId)
           showSecret(`The token ${name} of ${user}${sqs ? ', which is also the secret access key,' : ''}`, token!)
-          props.onDone()
           onClose()
         }}
       />

@@ -9,6 +9,7 @@ import { FormCard } from '../parts/form-card.js'
 import { usePolled } from '../poll.js'
 import { signedInUser } from '../session.js'
 import { namesText, spanText } from '../words.js'
+import { checkPassword, PasswordField } from './password-field.js'
 import { permissionsText, usePermissionFields } from './permission-fields.js'
 import { showSecret } from './secrets.js'
 
@@ -19,11 +20,7 @@ type Login = keyof typeof LOGINS | 'same'
 const MONITOR = 'monitor'
 
 /** The form for a new user, or for `old`. An edit sends only what was changed; the broker keeps the rest. */
-export function UserForm(props: {
-  readonly old?: UserInfo
-  readonly onClose: () => void
-  readonly onDone: () => void
-}): JSX.Element {
+export function UserForm(props: { readonly old?: UserInfo; readonly onClose: () => void }): JSX.Element {
   const { old, onClose } = props
   const [name, setName] = useState(old?.name ?? '')
   const [login, setLogin] = useState<Login>(old ? 'same' : 'generated')
@@ -50,18 +47,7 @@ export function UserForm(props: {
           onChange={setLogin}
         />
       )}
-      {login === 'password' && (
-        <Field
-          label="Password"
-          name="password"
-          type="password"
-          required
-          autocomplete="new-password"
-          placeholder="at least 8 characters"
-          value={password}
-          onText={setPassword}
-        />
-      )}
+      {login === 'password' && <PasswordField value={password} onText={setPassword} />}
       {replacesPassword && (
         <AmountField
           label="Accept the old one for"
@@ -94,7 +80,6 @@ export function UserForm(props: {
     confirmation: `${old ? 'Change' : 'Add'} ${name}? The user ${summary.filter(Boolean).join(', and ')}.`,
     onDone: (user: UserInfo) => {
       if (user.password !== undefined) showSecret(`The password of ${user.name}`, user.password)
-      props.onDone()
       onClose()
     },
   }
@@ -104,6 +89,7 @@ export function UserForm(props: {
         <Change
           {...common}
           label="Add"
+          check={() => login === 'password' && checkPassword(password)}
           operation="addUser"
           input={{ name, ...changes }}
           done={() => `${name} is added.`}
@@ -114,7 +100,7 @@ export function UserForm(props: {
           label="Save"
           isDisabled={Object.keys(changes).length === 0 || keptMs === 'invalid'}
           operation="changeUser"
-          input={{ name, ...changes, ...(typeof keptMs === 'number' && { keepOldFor: keptMs }) }}
+          input={{ name, ...changes, ifUnchanged: old, ...(typeof keptMs === 'number' && { keepOldFor: keptMs }) }}
           done={() => `${name} is changed.`}
         />
       )}

@@ -47,12 +47,10 @@ export function UsersPage(): JSX.Element {
       {closePassword && <PasswordForm onClose={closePassword} />}
       {access.hasUsers === false ? <FirstUserForm /> : <AccessNote access={access} what="users" />}
       <Paged list="listUsers" input={{}}>
-        {(users, refresh) => (
+        {(users) => (
           <>
-            {closeAdd && <UserForm onClose={closeAdd} onDone={refresh} />}
-            {edited && (
-              <UserForm key={edited.name} old={edited} onClose={() => setEdited(undefined)} onDone={refresh} />
-            )}
+            {closeAdd && <UserForm onClose={closeAdd} />}
+            {edited && <UserForm key={edited.name} old={edited} onClose={() => setEdited(undefined)} />}
             <Table
               label="Users"
               entries={users}
@@ -71,7 +69,7 @@ export function UsersPage(): JSX.Element {
                         {user.login !== 'oidc' && (
                           <OpenButton label="Edit" about={user.name} onClick={() => setEdited(user)} />
                         )}
-                        <RemoveButton name={user.name} clients={clientsOf(user.name)} onDone={refresh} />
+                        <RemoveButton name={user.name} clients={clientsOf(user.name)} />
                       </div>
                     ),
                 },
@@ -98,12 +96,8 @@ function Login({ user: { login, isLocked, oldPasswordUntil } }: { readonly user:
   )
 }
 
-function RemoveButton(props: {
-  readonly name: string
-  readonly clients: string | undefined
-  readonly onDone: () => void
-}): JSX.Element {
-  const { name, clients, onDone } = props
+function RemoveButton(props: { readonly name: string; readonly clients: string | undefined }): JSX.Element {
+  const { name, clients } = props
   return (
     <Change
       label="Remove"
@@ -112,7 +106,6 @@ function RemoveButton(props: {
       operation="deleteUser"
       input={{ name }}
       done={() => `${name} is removed.`}
-      onDone={onDone}
     />
   )
 }

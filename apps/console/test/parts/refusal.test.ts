@@ -3,11 +3,11 @@ import { refusalOf } from '../../src/parts/refusal.js'
 import { RequestError } from '../../src/request-error.js'
 
 const FIELDS = [
-  { name: 'name', label: 'Name', value: 'ann ' },
-  { name: 'publish', label: 'May publish', value: 'mail, a/#/b' },
-  { name: 'maxAttempts', label: 'Max attempts', value: '0' },
-  { name: 'retry.firstMs', label: 'First wait', value: '5' },
-  { name: 'retry.maxMs', label: 'Longest wait', value: '' },
+  { name: 'name', label: 'Name' },
+  { name: 'publish', label: 'May publish' },
+  { name: 'maxAttempts', label: 'Max attempts' },
+  { name: 'retry.firstMs', label: 'First wait' },
+  { name: 'retry.maxMs', label: 'Longest wait' },
 ]
 
 test.for([
@@ -27,14 +27,12 @@ test.for([
   ['There is a user "ann" already; change it.', 'name', 'There is a user "ann" already; change it.'],
   ['Topic filter "a/#/b": it is wrong.', 'publish', 'Topic filter "a/#/b": it is wrong.'],
 ] as const)('%s stands at %s', ([message, name, text]) => {
-  expect(refusalOf(new RequestError(message, 400), FIELDS)).toEqual({ name, text })
+  expect(refusalOf(new RequestError(message, 400, name), FIELDS)).toEqual({ name, text })
 })
 
-test.for([
-  new RequestError('The disk is full; write "ann" later.', 400),
-  new RequestError('The text "" is empty.', 400),
-  new RequestError('The password of "ann" is being changed.', 503),
-  new RequestError('The two differ.', 0, 'again'),
-])('$message concerns no field', (error) => {
-  expect(refusalOf(error, FIELDS)).toBeUndefined()
-})
+test.for([new RequestError('Name is "ann".', 400), new RequestError('The two differ.', 0, 'again')])(
+  '$message concerns no field',
+  (error) => {
+    expect(refusalOf(error, FIELDS)).toBeUndefined()
+  },
+)

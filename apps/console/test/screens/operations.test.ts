@@ -44,7 +44,7 @@ const SCREENS: Readonly<Record<string, readonly OperationName[]>> = {
   'pages/overview-page.tsx': ['getTroubles'],
   'permissions.ts': ['getOwnRights'],
   'queues/queue-rows.ts': ['listQueues'],
-  'schedules/schedule-form.tsx': ['editSchedule', 'setSchedule'],
+  'schedules/schedule-form.tsx': ['checkCron', 'editSchedule', 'setSchedule'],
   'schedules/schedules-page.tsx': [
     'deleteSchedule',
     'listSchedules',

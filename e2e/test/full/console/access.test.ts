@@ -34,6 +34,14 @@ async function givePassword(page: Page, password: string = ROOT.password): Promi
   await page.keyboard.press('Enter')
 }
 
+/** Returns a function that lists the refusals which the page has shown since this call, however briefly. */
+async function watchFlashes(page: Page): Promise<() => Promise<string[]>> {
+  await page.evaluate(`window.flashes = []
+    new MutationObserver(() => flashes.push(...(/Sign in to GoMQ|without a login cannot/.exec(document.body.textContent) ?? [])))
+      .observe(document.body, { childList: true, subtree: true, characterData: true })`)
+  return () => page.evaluate('flashes')
+}
+
 const secretOf = async (page: Page, hasText: string) =>
   (await page.getByRole('status').filter({ hasText }).locator('code').textContent())!
 
@@ -49,12 +57,17 @@ test('the first user chooses a password and is signed in, and clients without a 
   await press(page, 'Add')
   await seeAtField(page, 'Password', 'Fill in this field.')
   await fill(page, 'Password', ` ${ROOT.password}`)
-  await change(page, 'Add', 'All clients without a login (1 connected now) are disconnected.')
+  await press(page, 'Add')
   await seeAtField(page, 'Password', 'Password begins or ends with a space')
   await fill(page, 'Password', ROOT.password)
+  await press(page, 'Add')
+  await see(page, 'All clients without a login (1 connected now) are disconnected.')
   await page.getByLabel('Keep clients without a login').check()
+  const flashes = await watchFlashes(page)
   await change(page, 'Add', 'Add root as an administrator?')
+  await see(page, 'root is added.')
   await page.waitForResponse(/v1\/clients\?/)
+  expect(await flashes()).toEqual([])
   await press(page, 'Remove: anonymous')
   await mq.publish('jobs', 'still connected')
   await givePassword(page)
@@ -86,7 +99,7 @@ test('an administrator sets up a team: a role, its user, a change of both, and a
   await press(page, 'Add a role')
   await fill(page, 'Name', 'billing')
   await press(page, 'Add')
-  await seeAtField(page, 'Name', 'A role has this name already.')
+  await seeAtField(page, 'Name', 'There is a role "billing" already')
 
   await follow(page, 'Users')
   await press(page, 'Add a user')
@@ -113,6 +126,13 @@ test('an administrator sets up a team: a role, its user, a change of both, and a
   await expect.poll(async () => (await rowsOf(page, 'Users'))[1]).toMatch(/works until .* billing subscribe stock/)
 
   await follow(page, 'Roles')
+  await press(page, 'Edit: billing')
+  await fill(page, 'May publish', 'orders/#')
+  await ask(broker, 'PUT /v1/roles', AS_ROOT, { name: 'billing', publish: ['mail'] })
+  await press(page, 'Save')
+  await see(page, 'The role "billing" was changed meanwhile')
+  await press(page, 'Close')
+  await expect.poll(() => rowsOf(page, 'Roles')).toEqual([expect.stringContaining('publish mail')])
   await press(page, 'Edit: billing')
   await fill(page, 'May publish', 'orders/#')
   await change(page, 'Save', 'Change the role billing?')
@@ -150,9 +170,11 @@ test('a user without permissions has only the controls for their own password an
   await givePassword(page, BO.password)
   await seeAtField(page, 'The same again', 'The two passwords differ.')
   await fill(page, 'The same again', 'a better one')
+  const flashes = await watchFlashes(page)
   await change(page, 'Change', 'Change your password?')
   await expect.poll(async () => (await ask(broker, 'GET /v1/tokens', AS_ROOT)).items).toHaveLength(1)
   await see(page, 'Your password is changed.')
+  expect(await flashes()).toEqual([])
   expect([await statusAs(broker, 'bo', BO.password), await statusAs(broker, 'bo', 'a better one')]).toEqual([401, 200])
 
   for (const [path, text, buttons] of [

@@ -125,13 +125,13 @@ test('a refusal of the broker stands at its field, in the words of the form', as
   await seeAtField(page, 'Queue', 'Fill in this field.')
   await fill(page, 'Queue', 'limits')
   await fill(page, 'When', '0 2 *')
-  await change(page, 'Save', 'Enqueue a job in limits')
+  await press(page, 'Save')
   await seeAtField(page, 'When', 'it needs five')
 
   await mq.queue('limits').schedule('nightly', { cron: '@yearly' }, 'kept')
   await fill(page, 'When', '0 2 * * *')
   await change(page, 'Save', 'Enqueue a job in limits')
-  await see(page, /schedule has this name already/)
+  await seeAtField(page, 'Name', 'schedule has this name already')
   expect(await mq.queue('limits').schedules.list()).toMatchObject([{ settings: { cron: '@yearly' } }])
 })
 

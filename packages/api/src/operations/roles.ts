@@ -1,6 +1,7 @@
 import { oneOf } from '../field.js'
 import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
 import type { NoInput } from '../operation.js'
+import { type Access, readAccess } from '../parts/access-version.js'
 import {
   accountName,
   PERMISSION_FIELDS,
@@ -27,7 +28,11 @@ export const listRoles: Listing<NoInput, RoleInfo> = {
   answer: { description: 'A page of them.', shape: page(ROLE) },
 }
 
-type RoleInput = { readonly name: string; readonly ifExists?: 'replace' | 'merge' | undefined } & SomePermissions
+type RoleInput = {
+  readonly name: string
+  readonly ifExists?: 'replace' | 'merge' | undefined
+  readonly ifUnchanged?: Access | null | undefined
+} & SomePermissions
 
 export const setRole: Planned<RoleInput, RoleInfo> = planned<RoleInput, RoleInfo>({
   method: 'PUT',
@@ -42,10 +47,13 @@ export const setRole: Planned<RoleInput, RoleInfo> = planned<RoleInput, RoleInfo
       'What happens to a role of this name. `merge` keeps the lists that the request leaves out.',
       'replace',
     ),
+    ifUnchanged: readAccess(
+      'The role as you have read it, or `null` if there was none. The change is refused if the role has been added, changed or removed since.',
+    ),
   },
   example: '{"name": ...}',
   answer: { description: 'The role.', shape: ROLE },
-  problems: [507],
+  problems: [404, 409, 507],
 })
 
 export const deleteRole: Planned<{ readonly name: string }, RoleInfo> = planned<{ readonly name: string }, RoleInfo>({

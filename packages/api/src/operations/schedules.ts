@@ -4,6 +4,7 @@ import {
   type RunOutcome,
   SCHEDULE_NAME_BYTES_MAX,
   SCHEDULE_PARTS,
+  SCHEDULE_TEXT_LENGTH_MAX,
   type SchedulePart,
   type ScheduleSettings,
   type ScheduleSettingsPart,
@@ -175,6 +176,23 @@ export const listSchedules: Listing<
   },
   answer: { description: 'A page of schedules.', shape: page(SCHEDULE) },
   problems: [404],
+}
+
+type CronTimes = { readonly cron: string; readonly timeZone: string }
+
+export const checkCron: Operation<{ readonly cron: string; readonly timeZone?: string | undefined }, CronTimes> = {
+  method: 'GET',
+  path: '/v1/schedules/cron',
+  permission: 'user',
+  summary: 'Checks a cron expression and its time zone, and stores nothing.',
+  input: {
+    cron: required(text(SCHEDULE_TEXT_LENGTH_MAX, 'The expression.')),
+    timeZone: text(SCHEDULE_TEXT_LENGTH_MAX, 'Its time zone; `UTC` by default.'),
+  },
+  answer: {
+    description: 'Both as a schedule would store them.',
+    shape: object<CronTimes>({ cron: string(), timeZone: string() }),
+  },
 }
 
 type SomeSettings = { readonly [Name in keyof ScheduleSettings]?: ScheduleSettings[Name] | undefined }

@@ -1,8 +1,9 @@
-import { CREDENTIAL_BYTES_MAX, utf8Bytes } from '@gomq/protocol'
 import { oneOf, refuse, text } from '../field.js'
 import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
 import type { Converted, Fields, NoInput, Operation } from '../operation.js'
+import { type Access, readAccess } from '../parts/access-version.js'
 import { type Amount, amount } from '../parts/amount.js'
+import { PASSWORD_LENGTH_MIN, parsePassword } from '../parts/password.js'
 import {
   accountName,
   PERMISSION_FIELDS,
@@ -95,7 +96,6 @@ export interface UserSettings extends SomePermissions {
   readonly roles?: readonly string[] | undefined
 }
 
-const PASSWORD_LENGTH_MIN = 8
 const ROLES_MAX = 1000
 
 const USER_FIELDS: Fields<UserSettings> = {
@@ -110,16 +110,7 @@ const USER_FIELDS: Fields<UserSettings> = {
       minLength: PASSWORD_LENGTH_MIN,
       description: 'The password; generated if omitted.',
     },
-    parse: (value) => {
-      if (typeof value !== 'string' || value.includes('\0')) return refuse('password is not text without NUL')
-      if (value.length < PASSWORD_LENGTH_MIN || utf8Bytes(value) > CREDENTIAL_BYTES_MAX)
-        return refuse(
-          `password must have at least ${PASSWORD_LENGTH_MIN} characters and at most ${CREDENTIAL_BYTES_MAX} bytes`,
-        )
-      // White space around a password in a file is ignored, so such a password could not be read from a file.
-      if (value.trim() !== value) return refuse('password begins or ends with a space; leave it out')
-      return value
-    },
+    parse: parsePassword,
   },
   roles: {
     schema: {
@@ -170,6 +161,8 @@ export const addUser: Operation<NewUser, UserInfo> = {
 export interface UserUpdate extends UserSettings {
   /** How long the previous password is still accepted: milliseconds, or a duration such as `'24h'`. */
   readonly keepOldFor?: Amount | undefined
+  /** The user as you have read it. The change is refused if its permissions or roles have changed since. */
+  readonly ifUnchanged?: Access | null | undefined
 }
 
 export const changeUser: Planned<UserUpdate, UserInfo, Converted<UserUpdate, 'keepOldFor'>> = planned<
@@ -190,10 +183,13 @@ export const changeUser: Planned<UserUpdate, UserInfo, Converted<UserUpdate, 'ke
       "a duration such as '24h', or milliseconds",
       'Time for which the previous password is still accepted after a change.',
     ),
+    ifUnchanged: readAccess(
+      'The user as you have read it. The change is refused if its permissions or roles have changed since.',
+    ),
   },
   example: '{"name": ...}',
   answer: { description: 'The user, with the password if it was generated.', shape: USER },
-  problems: [404, 507],
+  problems: [404, 409, 507],
 })
 
 export const deleteUser: Planned<{ readonly name: string }, UserInfo> = planned<{ readonly name: string }, UserInfo>({

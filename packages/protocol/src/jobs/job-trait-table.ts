@@ -91,9 +91,8 @@ export function withoutTraits<Options extends JobTraits>(options: Options): Omit
 }
 
 function wholeNumber(name: keyof JobTraits, min: number, max: number, hint?: string) {
-  const what = `the job's ${name}`
   const encode = (value: number): string => {
-    checkWhole(what, value, min, max, hint)
+    checkWhole(name, value, min, max, hint, "the job's ")
     return `${value}`
   }
   return { encode, decode: Number }

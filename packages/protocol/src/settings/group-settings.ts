@@ -363,6 +363,7 @@ export function validateRetry(retry: RetryDelays, noun: string): void {
     throw new GomqError(
       'INVALID_ARGUMENT',
       `retry.maxMs is ${retry.maxMs}; it must be at least firstMs, which is ${retry.firstMs}, because the delays grow up to maxMs`,
+      { field: 'retry.maxMs' },
     )
   }
   refuse(
@@ -390,7 +391,9 @@ function canonical(value: unknown): unknown {
 }
 
 function refuse(noun: string, name: string, value: unknown, expected: string): never {
-  throw new GomqError('INVALID_ARGUMENT', `the ${noun}'s ${name} is ${shown(value)}; it must be ${expected}`)
+  throw new GomqError('INVALID_ARGUMENT', `the ${noun}'s ${name} is ${shown(value)}; it must be ${expected}`, {
+    field: name,
+  })
 }
 
 /** The settings that have a value, in the order of the table. */

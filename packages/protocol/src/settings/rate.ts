@@ -143,6 +143,7 @@ export function validateRate(name: string, given: Rate): void {
     throw new GomqError(
       'INVALID_ARGUMENT',
       `${name}.count cannot be 0; to stop the work, pause the queue, group or tenant`,
+      { field: `${name}.count` },
     )
   if (rate.costPerJob == null) checkWhole(`${name}.count`, rate.count, 1, GROUP_IN_WORK_MAX)
   else validateCost(name, rate.count, rate.costPerJob)
@@ -160,12 +161,14 @@ function validateCost(name: string, count: number, costPerJob: number): void {
     throw new GomqError(
       'INVALID_ARGUMENT',
       `${both}, so no job could start; count is the cost allowed in each period, and costPerJob 0 makes it a number of jobs`,
+      { field: `${name}.count` },
     )
   const least = Math.ceil(count / GROUP_IN_WORK_MAX)
   if (costPerJob < least)
     throw new GomqError(
       'INVALID_ARGUMENT',
       `${both}, but a period has at most ${GROUP_IN_WORK_MAX} starts; raise costPerJob to ${least} or more`,
+      { field: `${name}.costPerJob` },
     )
 }
 

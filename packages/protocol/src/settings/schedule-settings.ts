@@ -72,9 +72,9 @@ const MISSED: readonly MissedRuns[] = ['last', 'skip', 'all']
  */
 export function validateScheduleName(name: string): void {
   if (typeof name !== 'string' || name.length === 0 || /[\p{Cc}\p{Surrogate}]/u.test(name))
-    refuse(`a schedule needs a name without control characters, as in 'nightly'; it is ${shown(name)}`)
+    refuse(`a schedule needs a name without control characters, as in 'nightly'; it is ${shown(name)}`, 'name')
   if (utf8Bytes(name) > SCHEDULE_NAME_BYTES_MAX)
-    refuse(`the name of the schedule is longer than ${SCHEDULE_NAME_BYTES_MAX} bytes`)
+    refuse(`the name of the schedule is longer than ${SCHEDULE_NAME_BYTES_MAX} bytes`, 'name')
 }
 
 /**
@@ -97,6 +97,7 @@ export function completeScheduleSettings(part: ScheduleSettingsPart): ScheduleSe
     if (!isWithin(everyMs, SCHEDULE_EVERY_MS_MIN, SCHEDULE_EVERY_MS_MAX))
       refuse(
         `everyMs is ${shown(everyMs)}; it must be a whole number of milliseconds from ${SCHEDULE_EVERY_MS_MIN} to ${SCHEDULE_EVERY_MS_MAX}, which is 366 days`,
+        'everyMs',
       )
     if (timeZone !== null) refuse('timeZone applies only to cron; leave it out with everyMs')
   }
@@ -169,8 +170,8 @@ function optionalOf(values: readonly unknown[]): Pick<ScheduleSettings, (typeof 
 
 function checkText(name: string, text: string): void {
   if (text.length > SCHEDULE_TEXT_LENGTH_MAX)
-    refuse(`${name} has ${text.length} characters; at most ${SCHEDULE_TEXT_LENGTH_MAX} are allowed`)
-  if (!text.isWellFormed()) refuse(`${name} contains half a surrogate pair, which is not valid Unicode`)
+    refuse(`${name} has ${text.length} characters; at most ${SCHEDULE_TEXT_LENGTH_MAX} are allowed`, name)
+  if (!text.isWellFormed()) refuse(`${name} contains half a surrogate pair, which is not valid Unicode`, name)
 }
 
 function isWithin(value: unknown, min: number, max: number): boolean {

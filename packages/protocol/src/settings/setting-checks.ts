@@ -11,10 +11,11 @@ export function checkFields(name: string, value: unknown, fields: readonly strin
 }
 
 /** Checks that a setting is a whole number in a range. @throws GomqError INVALID_ARGUMENT */
-export function checkWhole(name: string, value: unknown, min: number, max: number, hint = ''): void {
+export function checkWhole(name: string, value: unknown, min: number, max: number, hint = '', whose = ''): void {
   if (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max) return
   throw new GomqError(
     'INVALID_ARGUMENT',
-    `${name} is ${shown(value)}; it must be a whole number from ${min} to ${max}${hint}`,
+    `${whose}${name} is ${shown(value)}; it must be a whole number from ${min} to ${max}${hint}`,
+    { field: name },
   )
 }

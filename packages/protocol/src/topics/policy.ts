@@ -74,13 +74,16 @@ export function validatePolicy(policy: RetentionPolicy): void {
   for (const name of ['maxAgeMs', 'maxBytes', 'maxCount'] as const) {
     const value = policy[name]
     if (value !== null && !(Number.isSafeInteger(value) && value >= 1))
-      refuse(`${name} is ${shown(value)}; it must be a whole number from 1 to 2^53 - 1, or null for no bound`)
+      refuse(`${name} is ${shown(value)}; it must be a whole number from 1 to 2^53 - 1, or null for no bound`, name)
   }
   for (const name of ['isAckedRemoved', 'isCompacted'] as const)
     if (typeof policy[name] !== 'boolean') refuse(`${name} is ${shown(policy[name])}; it must be true or false`)
   const { keepAckedMs } = policy
   if (keepAckedMs !== undefined && !(Number.isSafeInteger(keepAckedMs) && keepAckedMs >= 1))
-    refuse(`keepAckedMs is ${shown(keepAckedMs)}; it must be a whole number of milliseconds from 1 to 2^53 - 1`)
+    refuse(
+      `keepAckedMs is ${shown(keepAckedMs)}; it must be a whole number of milliseconds from 1 to 2^53 - 1`,
+      'keepAckedMs',
+    )
   if (keepAckedMs !== undefined && !policy.isAckedRemoved) refuse('keepAckedMs needs isAckedRemoved')
   if (policy.isCompactedByTopic && !policy.isCompacted) refuse('isCompactedByTopic needs isCompacted')
   if (!Number.isSafeInteger(policy.tombstoneMs) || policy.tombstoneMs < 0)
@@ -206,6 +209,6 @@ function isWild(level: string): boolean {
   return level === '+' || level === '#'
 }
 
-function refuse(what: string): never {
-  throw new GomqError('INVALID_ARGUMENT', `the retention policy is not valid: ${what}`)
+function refuse(what: string, field?: string): never {
+  throw new GomqError('INVALID_ARGUMENT', `the retention policy is not valid: ${what}`, { field })
 }

@@ -52,5 +52,7 @@ function zoneRefusal(timeZone: string, reason: string): GomqError {
     Intl.supportedValuesOf('timeZone').find((zone) => zone.toLowerCase().endsWith(end))
   const advice =
     meant === undefined ? 'the IANA name of your zone, in the form Continent/City' : `a name such as ${meant}`
-  return new GomqError('INVALID_ARGUMENT', `the time zone ${shown(timeZone)} ${reason}; give ${advice}, or UTC`)
+  return new GomqError('INVALID_ARGUMENT', `the time zone ${shown(timeZone)} ${reason}; give ${advice}, or UTC`, {
+    field: 'timeZone',
+  })
 }

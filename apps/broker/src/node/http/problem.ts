@@ -31,8 +31,9 @@ export const PROBLEM_SCHEMA: JsonSchema = objectSchema(
     retriable: { type: 'boolean', description: 'Whether the same request may succeed later.' },
     subcode: { enum: BROKER_SUBCODES, description: 'The case, for a code that has several.' },
     jobIndex: { type: 'integer', minimum: 0, description: 'If one job of a list is refused: its position, from 0.' },
+    field: { type: 'string', description: 'If the value of one field is refused: its name, such as `rate.burst`.' },
   },
-  ['subcode', 'jobIndex'],
+  ['subcode', 'jobIndex', 'field'],
 )
 
 const OTHER_FORMS = new WeakMap<FastifyRequest, (error: GomqError) => FastifyReply>()

@@ -18,6 +18,7 @@ import {
   withZeroForNone,
 } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
+import { readCron } from '../calendar/read-cron.js'
 import { authorOf } from './given-by.js'
 import { ignoredSettingsWarning } from './groups/unapplied-warning.js'
 import type { Handlers } from './handler.js'
@@ -34,7 +35,7 @@ import { storedChange } from './stored-change.js'
 export function scheduleHandlers(
   broker: Broker,
   messageBytesMax: number,
-): Pick<Handlers, 'listSchedules' | `${'set' | 'edit' | 'delete' | 'pause' | 'resume' | 'run'}Schedule`> {
+): Pick<Handlers, 'listSchedules' | 'checkCron' | `${'set' | 'edit' | 'delete' | 'pause' | 'resume' | 'run'}Schedule`> {
   const change =
     (action: 'pause' | 'resume' | 'run' | 'remove'): Handlers['runSchedule'] =>
     async ({ name }, { requester, memory }) => {
@@ -67,6 +68,8 @@ export function scheduleHandlers(
         return found
       }),
 
+    checkCron: ({ cron, timeZone = null }) => readCron(cron, timeZone, false),
+
     setSchedule: async ({ pin: isPinning, settings: given, ifExists, ...input }, caller) => {
       const { requester, memory, warn } = caller
       if (given && input.queue === undefined) refuse('only a queue takes settings; give queue in place of topic')
@@ -95,7 +98,7 @@ export function scheduleHandlers(
         const known = broker.listing.schedule(name)
         if (known === undefined || ifExists === undefined || ifExists === 'replace') return { settings, message }
         guard(topicOf(known.message), known.user)
-        if (ifExists === 'refuse') refuse('a schedule has this name already; edit it, or choose another name')
+        if (ifExists === 'refuse') refuse('a schedule has this name already; edit it, or choose another name', 'name')
         // A change without a pin counts as a declaration, so it must not take over the pinned values.
         const old = (pin === undefined && known.pin?.declared) || known
         const { topic } = withQueueResolved({

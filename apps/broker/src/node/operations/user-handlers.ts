@@ -1,6 +1,7 @@
 import { type CheckedPage, type NewUser, permissionsIn, type TokenInfo, type UserInfo } from '@gomq/api'
 import {
   ANONYMOUS,
+  type Commands,
   isOidcSecret,
   lockedOut,
   type Role,
@@ -20,6 +21,7 @@ import { countAccessChange } from './plans/access-plan.js'
 import { carryOut } from './plans/effect.js'
 import { anonymousChange, type Requester } from './requester.js'
 import { storedChange } from './stored-change.js'
+import { checkUnchanged } from './unchanged-access.js'
 
 const NO_PERMISSIONS = { publish: [], subscribe: [], administer: [] }
 
@@ -42,10 +44,13 @@ export function userHandlers(
     const users = usersOf(broker)
     if (users.get(requester.user ?? ANONYMOUS.name)?.secret === ANONYMOUS.secret) throw anonymousChange()
   }
-  /** The engine refuses a change of a user, role or token that does not exist. */
-  const change = async (requester: Requester, wanted: UserChange): Promise<void> => {
+  /** The engine refuses a change of a user, role or token that does not exist. @param check  runs in the same step */
+  const change = async (requester: Requester, wanted: UserChange, check?: (users: Commands['users']) => void) => {
     checkChanger(requester)
-    await broker.command(({ users }, nowMs) => users.change(wanted, nowMs, requester.user))
+    await broker.command(({ users }, nowMs) => {
+      check?.(users)
+      users.change(wanted, nowMs, requester.user)
+    })
   }
   const plan = (wanted: UserChange, isDry: boolean | undefined) =>
     countAccessChange(broker, usersOf(broker), wanted, isDry)
@@ -104,7 +109,7 @@ export function userHandlers(
     },
 
     changeUser: async (fields, { requester }) => {
-      const { name, roles } = fields
+      const { name, roles, ifUnchanged } = fields
       const changes = { ...permissionsIn(fields), ...(roles && { roles }) }
       if (Object.keys(changes).length > 0) requester.administers()
       else requester.managesUser(name)
@@ -113,6 +118,9 @@ export function userHandlers(
           'NOT_AUTHORIZED',
           'without a certificate with your name you could not log in any more; ask an administrator for that login',
         )
+      const checkRead = (stored: User | undefined) =>
+        checkUnchanged('user', stored, ifUnchanged, { ...ifUnchanged, ...changes, name })
+      checkRead(usersOf(broker).get(name))
       const hasLogin = fields.login !== undefined || fields.password !== undefined
       if (hasLogin) checkUnlocked(usersOf(broker), name)
       const { secret, made } = hasLogin ? await newSecret(fields, authentication) : {}
@@ -125,7 +133,7 @@ export function userHandlers(
       return carryOut(fields.dryRun, {
         effect: await plan(wanted, fields.dryRun),
         commit: async (answerWith) => {
-          await change(requester, wanted)
+          await change(requester, wanted, (users) => checkRead(users.latestUser(name)))
           return answerWith({ ...userJson(usersOf(broker).get(name)!, broker), ...made })
         },
       })
@@ -144,10 +152,12 @@ export function userHandlers(
       })
     },
 
-    setRole: ({ name, ifExists, dryRun, ...given }, caller) => {
+    setRole: ({ name, ifExists, ifUnchanged, dryRun, ...given }, caller) => {
       const changeOf = (old: Role | undefined): UserChange => {
         const kept = ifExists === 'merge' ? old : old?.deny && { deny: old.deny }
-        return { kind: 'putRole', role: { ...NO_PERMISSIONS, ...kept, ...permissionsIn(given), name } }
+        const role = { ...NO_PERMISSIONS, ...kept, ...permissionsIn(given), name }
+        checkUnchanged('role', old, ifUnchanged, role)
+        return { kind: 'putRole', role }
       }
       return changeRole(caller, name, changeOf, dryRun)
     },

@@ -33,6 +33,23 @@ test('PUT creates a schedule that survives a restart, GET shows it, and DELETE r
   })
 })
 
+test('a cron expression can be checked by itself, and each refusal names its field', async () => {
+  const broker = await startBroker()
+  expect((await get(broker, `${PATH}/cron?cron=0%202%20*%20*%20*`)).json).toEqual({
+    cron: '0 2 * * *',
+    timeZone: 'UTC',
+  })
+  const refusals = {
+    cron: await get(broker, `${PATH}/cron?cron=soon`),
+    timeZone: await get(broker, `${PATH}/cron?cron=@daily&timeZone=Mars`),
+    name: await put(broker, PATH, { ...NIGHTLY, name: undefined }),
+    topic: await put(broker, PATH, { ...NIGHTLY, topic: 'a/#' }),
+    everyMs: await put(broker, PATH, { name: 'beat', topic: 'a', everyMs: 1 }),
+    maxAttempts: await put(broker, '/v1/groups', { name: 'g', filters: ['a'], maxAttempts: 5000 }),
+  }
+  for (const [field, answer] of Object.entries(refusals)) expect(answer).toMatchObject({ status: 400, json: { field } })
+})
+
 test('a list can be narrowed to a queue, and to a text in the name', async () => {
   const broker = await startBroker()
   for (const queue of ['a', 'a/b', 'b'])

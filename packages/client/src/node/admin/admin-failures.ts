@@ -92,11 +92,12 @@ export class AdminFailures {
 
   /** The error for an answer that is no success. @param body  its JSON; undefined if it has none */
   ofAnswer(status: number, body: unknown): GomqError {
-    const { code, detail, subcode, jobIndex } = (body ?? {}) as Readonly<Record<string, unknown>>
+    const { code, detail, subcode, jobIndex, field } = (body ?? {}) as Readonly<Record<string, unknown>>
     if (typeof code === 'string' && typeof detail === 'string')
       return new GomqError(Object.hasOwn(ERROR_TABLE, code) ? (code as ErrorCode) : 'UNSPECIFIED', detail, {
         subcode: knownSubcode(subcode),
         jobIndex: typeof jobIndex === 'number' ? jobIndex : undefined,
+        field: typeof field === 'string' ? field : undefined,
       })
     if (GATEWAY_STATUSES.includes(status))
       return new GomqError(

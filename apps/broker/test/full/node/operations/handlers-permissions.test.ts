@@ -140,6 +140,7 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     listDeadLetters: readsGroup,
     getDeadCauses: readsGroup,
     listSchedules: { outcomes: ALL, packet: { type: PacketType.SCHEDREQ, action: 'list', name: '' } },
+    checkCron: { input: { cron: '@daily' }, outcomes: ALL },
     listDelayed: { input: { topic: 'orders/1' }, outcomes: NONE, packet: list('waiting', '$delayed/orders/1') },
     addJobs: { input: { queue: 'orders/mail', jobs: [{ body: 'a' }] }, outcomes: NONE },
     addJob: { input: { group: 'other', topic: 'orders/1', body: 'a' }, outcomes: NONE },

@@ -38,6 +38,37 @@ test('a merge of a role keeps the lists that it leaves out, also those that anot
   expect((await put({})).json).toMatchObject({ publish: [], subscribe: [], administer: [], deny: ['d'] })
 })
 
+test('a save of a role that names an old version is refused, unless it is stored already', async () => {
+  const broker = await startBroker()
+  const put = (publish: string, ifUnchanged: unknown) =>
+    call(broker, 'PUT', '/v1/roles', { name: 'staff', publish: [publish], ifUnchanged })
+  const { json: read } = await put('a', null)
+  expect(await put('b', null)).toMatchObject({ status: 409, json: { code: 'USER_EXISTS', field: 'name' } })
+  const rivals = await Promise.all([put('b', read), put('c', read)])
+  expect(rivals.map(({ status }) => status).sort()).toEqual([200, 409])
+  const { json: stored } = rivals.find(({ status }) => status === 200)!
+  expect((await put(String(stored['publish']), read)).status).toBe(200)
+  await call(broker, 'DELETE', '/v1/roles?name=staff')
+  expect(await put('d', stored)).toMatchObject({
+    status: 404,
+    json: { detail: 'the role "staff" was removed meanwhile' },
+  })
+  expect(await put('d', 'staff')).toMatchObject({ status: 400, json: { field: 'ifUnchanged' } })
+})
+
+test('a change of a user that names an old version does not give back what was taken away', async () => {
+  const broker = await brokerWithUsers()
+  const put = (fields: object, query = '') => call(broker, 'PUT', `/v1/users${query}`, { name: 'ann', ...fields }, ROOT)
+  await add(broker, { name: 'ann', roles: ['monitor'] })
+  const { json: read } = await put({ publish: ['a'] })
+  const { json: newer } = await put({ roles: [], ifUnchanged: read })
+  const stale = { roles: ['monitor'], publish: ['b'], ifUnchanged: read }
+  for (const query of ['?dryRun=true', '']) expect((await put(stale, query)).status).toBe(409)
+  expect((await put({ roles: [], ifUnchanged: read })).status).toBe(200)
+  const rivals = await Promise.all(['b', 'c', 'd'].map((topic) => put({ publish: [topic], ifUnchanged: newer })))
+  expect(rivals.map(({ status }) => status).sort()).toEqual([200, 409, 409])
+})
+
 describe('after the first user was added', () => {
   test('every request needs a user, and the error says how to log in', async () => {
     const broker = await brokerWithUsers()

@@ -94,6 +94,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'DELETE /v1/sessions': { query: '?clientId=c&user=root' },
   'DELETE /v1/subscriptions': { query: '?clientId=c&name=s&user=root' },
   'GET /v1/schedules': {},
+  'GET /v1/schedules/cron': { query: '?cron=@daily' },
   'PUT /v1/schedules': { body: schedule },
   'DELETE /v1/schedules': { query: '?name=s', before: scheduleMade },
   'PUT /v1/schedules/edit': { body: { name: 's' }, before: scheduleMade },
