@@ -1,5 +1,4 @@
 import type { JSX } from 'preact'
-import { useEffect } from 'preact/hooks'
 import { keepFocus } from './place.js'
 import { oldestAnswerMs } from './poll.js'
 import { useShared } from './use-shared.js'
@@ -8,9 +7,12 @@ import { momentText } from './words.js'
 
 const SHOWN_MS = 10_000
 const notice = new UserState('')
+let timer: ReturnType<typeof setTimeout> | undefined
 
 /** Shows a short text about a finished action, on every page. Screen readers read it aloud. */
 export function showNotice(text: string): void {
+  clearTimeout(timer)
+  timer = setTimeout(() => notice.set(''), SHOWN_MS)
   notice.set(text)
   keepFocus()
 }
@@ -18,10 +20,6 @@ export function showNotice(text: string): void {
 /** The place where {@link showNotice} shows its text. */
 export function Notice(): JSX.Element {
   const text = useShared(notice)
-  useEffect(() => {
-    const timer = setTimeout(() => notice.set(''), SHOWN_MS)
-    return () => clearTimeout(timer)
-  }, [text])
   return (
     <p class="notice" role="status">
       {text}

@@ -46,6 +46,30 @@ test('the empty Topics page publishes a first, retained message, once for a doub
   expect(await stored('lamps/yard')).toHaveLength(1)
 })
 
+test('only the timer of a notice hides it, even if the notice repeats the last one', async () => {
+  const queue = mq.queue('noticed')
+  await queue.add(1)
+  await using page = await browser.newPage()
+  // The test holds the timers of ten seconds, and counts them with negative ids.
+  await page.addInitScript(`{
+    const [set, clear] = [setTimeout, clearTimeout]
+    let id = 0
+    held = new Map()
+    setTimeout = (run, ms) => (ms === 10_000 ? (held.set(--id, run), id) : set(run, ms))
+    clearTimeout = (id) => held.delete(id) || clear(id)
+  }`)
+  await page.goto(`${broker.httpUrl}/#/queues/noticed`)
+  for (const id of [-1, -2]) {
+    await change(page, 'Pause', 'Stop starting jobs?')
+    await expect.poll(() => page.evaluate('[...held.keys()]')).toEqual([id])
+    await page.getByRole('button', { name: 'Resume', exact: true }).waitFor()
+    await queue.resume()
+  }
+  await expect.poll(() => page.locator('.notice').textContent()).toContain('is paused')
+  await page.evaluate('held.get(-2)()')
+  await expect.poll(() => page.locator('.notice').textContent()).toBe('')
+})
+
 test('neither a double click nor a held key confirms a question', async () => {
   const queue = mq.queue('doubles')
   const job = await queue.add('x')
