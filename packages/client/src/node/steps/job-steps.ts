@@ -31,6 +31,7 @@ import {
   suspensionToFail,
   type WaitOptions,
 } from './step-waits.js'
+import { allowUnhandled } from './stopped-branches.js'
 
 /** What the steps of a run need from its attempt. */
 export interface StepsPort extends StepStore, RefusableSaves {
@@ -165,7 +166,10 @@ export class JobSteps {
     )
     const promise = StepPromise.of(taking)
     const open: Promise<unknown> = taking
-      .catch((error) => this.#failed.push({ promise, error }))
+      .catch((error) => {
+        if (error === this.#stop) allowUnhandled(error)
+        this.#failed.push({ promise, error })
+      })
       .then(() => this.#open.delete(open))
     this.#open.add(open)
     return promise
@@ -204,7 +208,7 @@ export class JobSteps {
 
   async #storeCaught(next: string): Promise<void> {
     const record = this.#errors.takeCaught(next)
-    if (record !== undefined) await this.#port.storeStep(record)
+    if (record !== undefined) await orStop(() => this.#port.storeStep(record))
   }
 
   get #enclosing(): RunningStep | undefined {
@@ -231,7 +235,7 @@ export class JobSteps {
   }
 
   async #run(name: string, run: () => unknown): Promise<PackedResult> {
-    await this.#port.beginStep(this.#running.size === 0)
+    await orStop(() => this.#port.beginStep(this.#running.size === 0))
     await this.#storeCaught(name)
     const [startedMs, sinceMs] = [Date.now(), performance.now()]
     const value = await this.#call(name, run)
@@ -239,7 +243,8 @@ export class JobSteps {
     const packed = value === undefined ? NO_RESULT : packResult(value, this.#port.resultBytesMax)
     const result = withinStepBytes(packed, this.#resultBytes)
     this.#resultBytes += result.value?.byteLength ?? 0
-    await this.#port.storeStep(encodeStep({ name, kind: 'step', startedMs, durationMs, results: [result] }))
+    const record = encodeStep({ name, kind: 'step', startedMs, durationMs, results: [result] })
+    await orStop(() => this.#port.storeStep(record))
     this.#errors.handleSucceeded()
     return result
   }
@@ -276,7 +281,7 @@ export class JobSteps {
     // An error or a decision of the handler came first.
     if (this.#hasThrown) this.#stop ??= new GomqError('ABORTED', 'the handler has failed')
     if (this.#stop !== undefined) throw this.#stop
-    const message = `the job is suspended at ${shown(name)}; let this error end the handler, and await branches that run side by side with Promise.all`
+    const message = `the job is suspended at ${shown(name)}; let this error end the handler`
     this.#stop = new GomqError('ABORTED', message, { subcode: 'SUSPENDED' })
     this.#suspends = await this.#refusing(() => this.#port.decideToSuspend())
     throw this.#stop
@@ -317,6 +322,16 @@ export class JobSteps {
       if (isPermanent(error)) markRefused(this.#port, error)
       throw error
     }
+  }
+}
+
+/** The port throws if the attempt is over, or its worker is closing. That stops all branches at once. */
+async function orStop<T>(call: () => T): Promise<Awaited<T>> {
+  try {
+    return await call()
+  } catch (error) {
+    if (error instanceof GomqError) allowUnhandled(error)
+    throw error
   }
 }
 
