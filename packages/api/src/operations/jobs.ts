@@ -13,9 +13,11 @@ import {
   type NewQueueJob,
   OWN_CHILDREN,
   OWN_ID,
+  OWNER,
   QUEUE_SETTINGS,
   type WithChildren,
   type WithId,
+  type WithOwner,
   type WithQueueSettings,
 } from '../parts/new-job.js'
 import { type Planned, planned } from '../parts/planned.js'
@@ -31,7 +33,7 @@ export interface AddedJob {
 }
 
 /** What only a single job has. */
-interface SingleJob<Child> extends WithQueueSettings, WithChildren<Child>, WithId {}
+interface SingleJob<Child> extends WithQueueSettings, WithChildren<Child>, WithId, WithOwner {}
 
 export const addJob: Operation<
   AnyJob & SingleJob<Omit<NewQueueJob, 'followUpOf'>>,
@@ -47,6 +49,7 @@ export const addJob: Operation<
     ...NEW_JOB_FIELDS,
     settings: QUEUE_SETTINGS,
     id: OWN_ID,
+    owner: OWNER,
     children: OWN_CHILDREN,
   },
   example: '{"queue": ..., "body": ...}',
@@ -62,7 +65,7 @@ export const addJob: Operation<
 }
 
 /** Jobs to add to one queue. */
-export interface NewJobs<Job = Omit<NewQueueJob, 'queue'>> extends WithQueueSettings {
+export interface NewJobs<Job = Omit<NewQueueJob, 'queue'>> extends WithQueueSettings, WithOwner {
   readonly queue: string
   /** 1 to 1,000 jobs. */
   readonly jobs: readonly Job[]
@@ -78,6 +81,7 @@ export const addJobs: Operation<NewJobs, { readonly jobs: readonly AddedJob[] },
     queue: required(queueName('The queue, created if needed.')),
     jobs: required(NEW_JOBS),
     settings: QUEUE_SETTINGS,
+    owner: OWNER,
   },
   example: '{"queue": ..., "jobs": [{"body": ...}]}',
   answer: {

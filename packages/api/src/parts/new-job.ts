@@ -13,7 +13,17 @@ import {
   TENANT_BYTES_MAX,
   TRANSACTION_BATCHES_MAX,
 } from '@gomq/protocol'
-import { bodySchema, type Field, oneOf, parseFields, refuse, required, text, wholeNumber } from '../field.js'
+import {
+  bodySchema,
+  type Field,
+  oneOf,
+  parseFields,
+  refuse,
+  required,
+  text,
+  textFilter,
+  wholeNumber,
+} from '../field.js'
 import type { Fields } from '../operation.js'
 import { milliseconds } from './amount.js'
 import { GROUP_SETTINGS_FIELDS, groupName, queueName, type SomeGroupSettings } from './group-fields.js'
@@ -206,7 +216,18 @@ export interface WithId {
 
 /** The field of {@link WithId}. */
 export const OWN_ID: Field<string> = jobId(
-  "The job's id: 24 random hexadecimal digits in lower case. While the broker keeps a job with this id, no second one is added. By default the broker chooses it.",
+  "The job's id: 24 random hexadecimal digits in lower case. While the queue keeps a job with this id, no second one is added. The id of another queue's job is refused. By default the broker chooses it.",
+)
+
+/** A request that may be sent by another user than its author, as from an outbox. */
+export interface WithOwner {
+  readonly owner?: string | undefined
+}
+
+/** The field of {@link WithOwner}. */
+export const OWNER: Field<string> = textFilter(
+  128,
+  "The user to whom the new jobs belong: a name, or `token:` and the SHA-256 of one of the user's tokens in base64url. For another user you also need the permission to subscribe to the queues, or to administer them. By default, and if the token is revoked, they are yours.",
 )
 
 /** The jobs of one queue. */

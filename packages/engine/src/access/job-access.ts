@@ -34,6 +34,12 @@ export function checkSeesJob(principal: Principal, attributes: JobAttributes): v
   if (error !== undefined) throw error
 }
 
+/** Only a user who sees all jobs of a queue may give one to another user. @throws GomqError NOT_AUTHORIZED */
+export function checkAddsForOwner(principal: Principal, group: string, topic: string): void {
+  if (principal.jobOwner !== principal.identity.user && !principal.maySee(topic))
+    throw refusal('add', jobRulesOf(group).permissions.toSee)
+}
+
 /** Why the user may not see a job; undefined if it may. */
 export function refusalToSeeJob(principal: Principal, attributes: JobAttributes): GomqError | undefined {
   return maySeeJob(principal, attributes) ? undefined : refusal('see', jobRulesOf(attributes.group).permissions.toSee)
@@ -103,9 +109,13 @@ function checkDecidesJob(
   )
 }
 
-/** A user who has lost the permission to publish has lost its jobs, too. */
+/**
+ * A user who has lost the permission to publish has lost its jobs, too. A user who adds for another one sees no more
+ * jobs for that.
+ */
 function isOwn(principal: Principal, { user, topic }: JobAttributes): boolean {
-  return user === principal.user && principal.mayPublish(topic)
+  const isOwner = user === principal.user || (user !== null && user === principal.jobOwner && principal.maySee(topic))
+  return isOwner && principal.mayPublish(topic)
 }
 
 function refusal(action: string, permission: string): GomqError {

@@ -12,10 +12,18 @@ export type Permission = 'publish' | 'read' | 'manage' | 'monitor' | 'administer
 export class Principal {
   readonly #authorizer: Authorizer
   readonly #identity: Identity
+  /** The user to whom the jobs that it adds belong. */
+  readonly jobOwner: string | null
 
-  constructor(authorizer: Authorizer, identity: Identity) {
+  constructor(authorizer: Authorizer, identity: Identity, jobOwner: string | null = identity.user) {
     this.#authorizer = authorizer
     this.#identity = identity
+    this.jobOwner = jobOwner
+  }
+
+  /** The same user with the same permissions, whose new jobs belong to `owner`. @param owner  null: no user */
+  addingFor(owner: string | null): Principal {
+    return new Principal(this.#authorizer, this.#identity, owner)
   }
 
   /** For checks that are made later, when the request is over. */

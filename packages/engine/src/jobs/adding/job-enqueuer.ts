@@ -29,7 +29,7 @@ import {
   valueAt,
   withJobDefaults,
 } from '@gomq/protocol'
-import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../../access/job-access.js'
+import { checkAddsForOwner, checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../../access/job-access.js'
 import type { Principal } from '../../access/principal.js'
 import { filterRanges } from '../../collections/flat-ranges.js'
 import type { EngineContext } from '../../context/engine-context.js'
@@ -147,12 +147,16 @@ export class JobEnqueuer {
       if (each.jobs.steps) needLevelOfSteps(this.#context)
       const { group } = each.jobs
       const topic = publishedTopicOf(each.batch, each.topic)
+      checkAddsForOwner(principal, group, topic)
       if (!jobRulesOf(group).ownsMessages) this.#checkGroup(group, topic, nowMs)
       for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
       for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, group, name, topic, nowMs)
       for (const id of each.jobs.ids) {
         if (earlier.has(id)) refuse(`the id ${id} is that of two jobs of the transaction`)
         earlier.add(id)
+        // A duplicate would be dropped, by the act of a user who needs no permission for this group.
+        if ((this.#context.jobs.withId(id)?.attributes.group ?? group) !== group)
+          refuse(`the id ${id} is that of a job in another ${isOfQueue(group) ? 'queue' : 'group'}; choose a random id`)
       }
     }
     if (earlier.size === 0) return undefined
@@ -172,7 +176,7 @@ export class JobEnqueuer {
     }
     const byGroup = usageOf(given, stored === jobs.size ? undefined : jobs)
     if (stored > 0)
-      this.#capacity.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
+      this.#capacity.book({ user: principal.jobOwner, connection, isFollowUp, isUrgent, addedBy, byGroup })
     const used = new Set<string>()
     for (const { jobs: each } of given) {
       if (each === null || !jobRulesOf(each.group).ownsMessages || (used.has(each.group) && !each.settings)) continue
@@ -287,7 +291,7 @@ export class JobEnqueuer {
     { heldMs, addedBy }: { heldMs: number } & JobSender,
     nowMs: number,
   ): FilteredJobs {
-    const user = principal.user ?? null
+    const user = principal.jobOwner
     if (given.every(({ jobs }) => jobs === null))
       return { ...this.#filter.filter(given, user, heldMs, nowMs), knownJobs: [] }
     const jobs = checked ?? findDuplicates(given, this.#known(principal, heldMs, false, nowMs))

@@ -90,7 +90,6 @@ export class TransactionSteps {
   #validateBatches({ principal, connection, content }: Transaction, nowMs: number): JobBatch[] {
     const { publishHandler, idFilter } = this.#parts
     const { ids, jobs, fence } = content
-    const user = principal.user ?? null
     for (const [what, list] of [['ids', ids] as const, ['jobs', jobs] as const])
       if (list != null && list.length !== content.batches.length)
         throw new GomqError(
@@ -98,7 +97,7 @@ export class TransactionSteps {
           `the transaction has ${content.batches.length} batches and ${what} for ${list.length}`,
         )
     const batches = publishHandler
-      .checkTogether(connection, content.batches, (i) => jobs?.[i] != null, user)
+      .checkTogether(connection, content.batches, (i) => jobs?.[i] != null, principal.user ?? null)
       .map(({ batch, topic }, i) => ({
         batch,
         topic,
@@ -109,7 +108,7 @@ export class TransactionSteps {
         isFormChecked: publishHandler.checkedAhead.delete(batch),
       }))
     checkTransactionSize(batches, content, this.#context.options.limits)
-    idFilter.check(batches, user, nowMs, isBulk(jobs))
+    idFilter.check(batches, principal.jobOwner, nowMs, isBulk(jobs))
     return batches
   }
 

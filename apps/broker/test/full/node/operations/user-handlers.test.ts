@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
 import { encodePlainCredentials, PacketType, PLAIN_METHOD } from '@gomq/protocol'
@@ -232,6 +233,45 @@ test.each([
   expect((await send(ROOT, id)).json).toEqual(first.json)
   expect((await send(eve, id)).status).toBe(403)
   expect((await send(ROOT)).json).not.toEqual((await send(bob)).json)
+})
+
+test.each(['name', 'token'])('a worker adds jobs for the user with a %s, and a mere producer does not', async (by) => {
+  const broker = await brokerWithUsers()
+  const web = await add(broker, { name: 'web', publish: ['q', 'other'] })
+  const worker = await add(broker, { name: 'worker', publish: ['q', 'other'], subscribe: ['q'] })
+  const eve = await add(broker, { name: 'eve', publish: ['q'] })
+  const { token } = (await call(broker, 'POST', '/v1/tokens', { name: 't' }, web)).json
+  const owner = by === 'name' ? 'web' : `token:${hash('sha256', token as string, 'base64url')}`
+  const send = (as: Record<string, string>, job: object = {}) =>
+    call(broker, 'POST', '/v1/jobs', { queue: 'q', body: 1, owner, ...job }, as)
+  const read = async (id: unknown) =>
+    Promise.all([web, eve].map(async (as) => (await call(broker, 'GET', `/v1/jobs?id=${id}`, undefined, as)).status))
+
+  const newest = { unique: 'u', replace: true }
+  const { id } = (await send(web, newest)).json
+  expect((await send(worker, newest)).json).toEqual({ id, isDuplicate: true })
+  expect(await read((await send(worker)).json['id'])).toEqual([200, 403])
+  const all = await call(broker, 'POST', '/v1/jobs/add-all', { queue: 'q', jobs: [{ body: 1 }], owner }, worker)
+  expect(await read((all.json['jobs'] as { id: string }[])[0]!.id)).toEqual([200, 403])
+  expect(await read((await send(eve, { owner: 'token:revoked' })).json['id'])).toEqual([403, 200])
+
+  const hidden = (await send(web, { queue: 'other' })).json['id']
+  for (const refused of [send(eve), send(worker, { queue: 'other' }), send(worker, { after: [hidden] })])
+    expect((await refused).json).toMatchObject({
+      code: 'NOT_AUTHORIZED',
+      detail: expect.stringMatching(/another user/),
+    })
+})
+
+test('the job of another queue does not make a job with its id a duplicate', async () => {
+  const broker = await startBroker()
+  const id = 'a'.repeat(24)
+  const send = async (queue: string) => (await call(broker, 'POST', '/v1/jobs', { queue, body: 1, id })).json
+  expect([await send('first'), await send('first'), await send('second')]).toMatchObject([
+    { id, isDuplicate: false },
+    { id, isDuplicate: true },
+    { code: 'INVALID_ARGUMENT', detail: expect.stringContaining('another queue') },
+  ])
 })
 
 test('a group belongs to the first user who takes from it', async () => {
