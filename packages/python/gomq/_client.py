@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 import os
 import ssl
 from collections.abc import Iterable
@@ -49,8 +50,11 @@ def connect(
     context = ssl.create_default_context(cafile=ca_file) if ca_file else ssl_context
     if context and not all(address.scheme == 'https' for address in addresses):
         raise ValueError('with ca_file or ssl_context, each address must begin with https://')
+    if token:
+        digest = base64.urlsafe_b64encode(hashlib.sha256(token.strip().encode()).digest()).decode().rstrip('=')
+        return Client(Transport(given, f'Bearer {token.strip()}', f'token:{digest}', context), timeout)
     basic = user and 'Basic ' + base64.b64encode(f'{user}:{password}'.encode()).decode()
-    return Client(Transport(given, f'Bearer {token.strip()}' if token else basic, context), timeout)
+    return Client(Transport(given, basic, user, context), timeout)
 
 
 class Client:

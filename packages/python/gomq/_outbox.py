@@ -32,6 +32,8 @@ class Row:
         due_at: From when on a sweep sends the request or deletes the note, in seconds since 1970.
         refusal: Why the broker has refused the request; empty if it has not.
         duplicate_of: In a note, the id of the earlier job; empty if the broker no longer keeps that.
+        names: Words for the keys and names of its jobs. It is sent after the earlier rows that have one of them.
+        position: Counts up in the order of insertion; None until the database has chosen it.
     """
 
     id: str
@@ -40,6 +42,13 @@ class Row:
     due_at: float
     refusal: str = ''
     duplicate_of: str = ''
+    names: str = ''
+    position: int | None = None
+
+    @property
+    def columns(self) -> dict[str, Any]:
+        """What to insert."""
+        return {name: value for name, value in vars(self).items() if value is not None}
 
 
 class Table(Protocol):
@@ -54,6 +63,9 @@ class Table(Protocol):
 
     def due(self, time: float, queues: Collection[str] | None) -> list[Row]:
         """A batch of the rows that are due at this time, the oldest first. Without `queues`, those of all queues."""
+
+    def first_with(self, names: Collection[str], before: int | None, without: Collection[str]) -> Row | None:
+        """The row with the lowest position below `before` that has one of the names, and none of the ids."""
 
     def delete(self, ids: Collection[str]) -> None:
         """Deletes the rows with these ids, in one statement."""

@@ -10,6 +10,7 @@ from typing import Any
 from ._errors import GomqError, UnavailableError, WaitTimeoutError
 from ._handle import JobHandle, Wait
 from ._outbox import SWEEP_SECONDS, TABLE_NAME, Row, Table, job_id, jobs_in, rows_of, transports
+from ._row_order import names_of
 from ._transport import Transport
 from ._values import encode
 
@@ -22,8 +23,10 @@ class Pending:
     def __init__(self, transport: Transport, timeout: float, request: Mapping[str, Any]) -> None:
         id, queue = job_id(secrets.token_hex(12), 0), request['queue']
         jobs = [{**job, 'id': job_id(id, index)} for index, job in enumerate(jobs_in(request))]
-        body = encode({**request, 'jobs': jobs} if 'jobs' in request else jobs[0]).decode()
-        self.row = Row(id, queue, body, time.time() + SWEEP_SECONDS)
+        body = {**request, 'jobs': jobs} if 'jobs' in request else jobs[0]
+        # A worker may send the row, as another user.
+        owner = {'owner': transport.owner} if transport.owner else {}
+        self.row = Row(id, queue, encode(body | owner).decode(), time.time() + SWEEP_SECONDS, names=names_of(request))
         self.transport = transports[queue] = transport
         self._handles = [_Handle(transport, timeout, job['id']) for job in jobs]
         self.handles: list[JobHandle] = list(self._handles)

@@ -34,6 +34,7 @@ from ._outbox import (
     transports,
 )
 from ._pending import Pending
+from ._row_order import first_unsent
 from ._sent_rows import delete_sent, delete_waiting
 from ._transport import Transport, is_busy, log
 from ._values import encode
@@ -43,7 +44,8 @@ _COMMIT_PATIENCE_SECONDS = 1
 _SWEEP_PATIENCE_SECONDS = 3
 # Between two batches, so that a backlog leaves the database some time for the application.
 _PAUSE_SECONDS = 0.15
-# The cause of a refusal may pass: a full broker, or a sender without the permission.
+# The cause of these refusals may pass: a full broker, or a sender without the permission.
+_PASSING_CODES = ('DISK_FULL', 'LIMIT_EXCEEDED', 'AUTH_FAILED', 'NOT_AUTHORIZED', 'UNSUPPORTED_FEATURE')
 _SET_ASIDE_SECONDS_MAX = 60
 # As long as the broker remembers an idempotency key.
 _NOTE_SECONDS = 24 * 60 * 60
@@ -156,19 +158,24 @@ def _sweep(table: Table, queues: Collection[str] | None, transport_of: Callable[
     return has_more
 
 
-def _relay(table: Table, transport: Transport, row: Row, patience: float) -> Sequence[Mapping[str, Any]]:
+def _relay(
+    table: Table, transport: Transport, row: Row, patience: float, *, sends_earlier: bool = True
+) -> Sequence[Mapping[str, Any]]:
     """Returns the broker's answer for each job; none unless this call has sent them. Raises UnavailableError."""
     try:
         request = json.loads(row.request)
     except ValueError as error:
-        _set_aside(table, row, error)
+        _set_aside(table, replace(row, names=''), error)
         return []
     children = rows_of(table, {row.id, *children_of(request)})
     # The row has been rolled back, or sent.
     if not ((stored := children.pop(row.id, None)) and stored.request):
         return []
-    if any(child.request and not child.refusal for child in children.values()):
-        table.replace(row, [replace(row, due_at=time.time() + SWEEP_SECONDS)])
+    row = stored
+    if earlier := first_unsent(table, row.names, row.position):
+        earlier = _send_earlier(table, transport, row, earlier, patience) if sends_earlier else earlier
+    if awaited := earlier or next((child for child in children.values() if child.request), None):
+        _put_off(table, row, awaited)
         return []
     follow_duplicates(request, {id: child.duplicate_of for id, child in children.items()})
 
@@ -181,7 +188,8 @@ def _relay(table: Table, transport: Transport, row: Row, patience: float) -> Seq
     except GomqError as error:
         if isinstance(error, UnavailableError) or is_busy(error):
             raise UnavailableError(error.message, 'UNAVAILABLE') from error
-        _set_aside(table, row, error)
+        # A row that will never be taken must not hold up its keys.
+        _set_aside(table, row if error.code in _PASSING_CODES else replace(row, names=''), error)
         return []
     if 'warning' in added[0]:
         log.warning('%s', added[0]['warning'])
@@ -194,7 +202,28 @@ def _relay(table: Table, transport: Transport, row: Row, patience: float) -> Seq
     return added
 
 
-def _set_aside(table: Table, row: Row, error: Exception) -> None:
+def _send_earlier(table: Table, transport: Transport, row: Row, first: Row, patience: float) -> Row | None:
+    """Sends the rows that must precede `row`, for about `patience` seconds. Returns the first that is left.
+
+    If they were left to a sweep, the rows of a busy key would wait for sweeps from then on.
+    """
+    deadline = time.monotonic() + patience
+    while True:
+        _relay(table, transport, first, patience, sends_earlier=False)
+        left = first_unsent(table, row.names, row.position)
+        if left is None or left.id == first.id or time.monotonic() >= deadline:
+            return left
+        first = left
+
+
+def _put_off(table: Table, row: Row, awaited: Row) -> None:
+    if awaited.refusal:
+        _set_aside(table, row, f'it waits for the job {awaited.id}, which is set aside')
+    else:
+        table.replace(row, [replace(row, due_at=time.time() + SWEEP_SECONDS)])
+
+
+def _set_aside(table: Table, row: Row, error: object) -> None:
     # After a fixed time, the same process would always be the first to try.
     due_at = time.time() + _SET_ASIDE_SECONDS_MAX * random.uniform(0.6, 1)
     if table.replace(row, [replace(row, due_at=due_at, refusal=str(error))]) and not row.refusal:

@@ -83,7 +83,11 @@ class Line:
 class Transport:
     """Sends a request until a broker accepts or refuses it. It may be shared by threads, and used after a fork."""
 
-    def __init__(self, urls: Sequence[str] | None, login: str | None, context: ssl.SSLContext | None) -> None:
+    def __init__(
+        self, urls: Sequence[str] | None, login: str | None, owner: str | None, context: ssl.SSLContext | None
+    ) -> None:
+        # Names the user without its secret, as the field `owner` of a new job does.
+        self.owner = owner
         self._urls = None if urls is None else tuple(urls)
         self._headers = {'Authorization': login} if login else {}
         self._context = context

@@ -40,13 +40,18 @@ class Outbox:
         self._table = sa.Table(
             TABLE_NAME,
             metadata,
-            sa.Column('id', sa.String(24), primary_key=True),
+            # SQLite counts only in a column of the type INTEGER.
+            sa.Column(
+                'position', sa.BigInteger().with_variant(sa.Integer(), 'sqlite'), sa.Identity(), primary_key=True
+            ),
+            sa.Column('id', sa.String(24), nullable=False, unique=True),
             sa.Column('queue', sa.String(255), nullable=False),
             # MySQL's TEXT ends at 64 KiB.
             sa.Column('request', sa.Text().with_variant(sa.Text(2**30), 'mysql', 'mariadb'), nullable=False),
             sa.Column('due_at', sa.Double(), nullable=False),
             sa.Column('refusal', sa.Text(), nullable=False),
             sa.Column('duplicate_of', sa.String(24), nullable=False),
+            sa.Column('names', sa.Text(), nullable=False),
             sa.Index(f'{TABLE_NAME}_due', 'due_at'),
             keep_existing=True,
         )
@@ -60,7 +65,7 @@ class Outbox:
         session = session() if isinstance(session, scoped_session) else session
         queue = task.queue
         pending = Pending(queue._transport, queue._timeout, queue._request_of(task.prepare(*args, **kwargs)))
-        session.execute(self._table.insert(), vars(pending.row), bind_arguments={'bind': self._bind_of(session)})
+        session.execute(self._table.insert(), pending.row.columns, bind_arguments={'bind': self._bind_of(session)})
         if self not in session.info:
             session.info[self] = deque()
             # Unlike `after_commit`, this comes when the session has given its connection back to the pool.
@@ -102,6 +107,12 @@ class _Rows:
         query = self._table.select().where(column.due_at <= time).order_by(column.due_at).limit(BATCH_ROWS_MAX)
         return self._read(query if queues is None else query.where(column.queue.in_(queues)))
 
+    def first_with(self, names: Collection[str], before: int | None, without: Collection[str]) -> Row | None:
+        column = self._table.c
+        named = sa.or_(*(column.names.like(f'%{name}%') for name in names))
+        query = self._table.select().where(named, column.id.not_in(without)).order_by(column.position).limit(1)
+        return next(iter(self._read(query if before is None else query.where(column.position < before))), None)
+
     def delete(self, ids: Collection[str]) -> None:
         with self._engine.begin() as connection:
             connection.execute(self._table.delete().where(self._table.c.id.in_(ids)))
@@ -114,7 +125,7 @@ class _Rows:
                 level: Any = 'SERIALIZABLE' if dialect.name == 'sqlite' else 'READ COMMITTED'
                 connection.execution_options(isolation_level=level)
             if is_same := bool(connection.execute(table.delete().where(same)).rowcount):
-                connection.execute(table.insert(), [vars(each) for each in others])
+                connection.execute(table.insert(), [each.columns for each in others])
                 connection.commit()
         return is_same
 

@@ -3,6 +3,8 @@ import { fileURLToPath } from 'node:url'
 import { freePort } from '@gomq/test-support'
 import { missing, pathOf } from '@gomq/test-support/node'
 import { expect, test } from 'vitest'
+import { ask } from '../../support/clients/sign-on.js'
+import { addUser, authorizationOf } from '../../support/clients/users.js'
 import { BrokerProcess } from '../../support/processes/broker-process.js'
 import { startDatabase } from '../../support/processes/database.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
@@ -93,4 +95,22 @@ test.for(['django', 'sqlalchemy'] as const)('the outbox of %s passes its cases',
   const cases = startProgram(pathOf(python)!, ['-B', '-m', 'unittest', `${python}_cases`], { cwd: SHOPS, env })
   expect(await cases.exitCode, cases.stderr).toBe(0)
   expect(cases.stderr).toMatch(/^Ran [1-9]/m)
+})
+
+test.for(['password', 'token'])('a job that a worker sends belongs to its producer with a %s', async (by, { skip }) => {
+  skip(missing('sqlalchemy') !== undefined, missing('sqlalchemy'))
+  await using broker = await BrokerProcess.start()
+  const root = { name: 'root', password: await addUser(broker.httpUrl, { name: 'root', administer: ['#'] }) }
+  const loginOf = async (user: string, subscribe: string[]) => ({
+    user,
+    password: await addUser(broker.httpUrl, { name: user, publish: ['pages'], subscribe }, root),
+  })
+  const [web, worker] = [await loginOf('web', []), await loginOf('worker', ['pages'])]
+  const asRoot = { authorization: authorizationOf(root) }
+  const { token } = await ask(broker, 'POST /v1/tokens', asRoot, { name: 'deploy', user: 'web' })
+  const logins = [by === 'token' ? { token } : web, worker].map((login) => JSON.stringify(login))
+  const env = { PYTHONPATH: PYTHON_PACKAGE, GOMQ_URL: broker.httpUrl }
+  const args = ['-B', 'two_users.py', `${temporaryDirectory()}/shop.db`, ...logins]
+  const program = startProgram(pathOf('sqlalchemy')!, args, { cwd: SHOPS, env })
+  expect([await program.exitCode, program.stdout]).toEqual([0, 'queued blocked\n'])
 })

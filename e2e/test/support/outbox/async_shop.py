@@ -19,7 +19,7 @@ loop = asyncio.new_event_loop()
 threading.Thread(target=loop.run_forever, daemon=True).start()
 
 
-@gomq.connect(os.environ['GOMQ_URL']).queue('default').task
+@gomq.connect(os.environ['GOMQ_URL']).queue('default').task(key='shop')
 async def ship():
     pass
 

@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import contextvars
+import json
 import os
 import shutil
 import subprocess
@@ -25,6 +26,7 @@ from outages import lost_answers, outage, settle, until, without_catching_up, wi
 import gomq
 from gomq._relay import _sweep, sweeping
 from gomq._sent_rows import delete_waiting
+from gomq._transport import Transport
 from gomq.django._table import Table
 
 MAIN, COPY = (os.path.join(os.environ['FOLDER'], name) for name in ('main.db', 'copy.db'))
@@ -105,16 +107,6 @@ class LeftRows(Case):
             job = mail.enqueue()
         until(lambda: ids() == [job.id, left.id])
 
-    def test_a_later_commit_passes_a_left_row_of_its_key(self):
-        with without_catching_up():
-            with transaction.atomic():
-                left = mail.using(key='ann').enqueue()
-                transaction.get_connection().run_on_commit.clear()
-            with transaction.atomic():
-                later = mail.using(key='ann').enqueue()
-        sweep()
-        self.assertEqual(ids(), [later.id, left.id])
-
     def test_a_copy_of_the_database_sends_nothing(self):
         with without_catching_up(), outage(), transaction.atomic():
             mail.enqueue()
@@ -144,6 +136,103 @@ class LeftRows(Case):
         sweep()
         self.assertEqual(ids(), [job.id])
         self.assertNotEqual(rows.get().refusal, '')
+
+
+def left(add):
+    """Commits a row as a producer does that then dies."""
+    with transaction.atomic():
+        job = add()
+        transaction.get_connection().run_on_commit.clear()
+    return job
+
+
+def committed(add):
+    with transaction.atomic():
+        return add()
+
+
+def refused_once(code):
+    """The broker refuses the first request, as often as it is sent."""
+    request, keys = Transport.request, []
+
+    def refuse(*args, key=None, **more):
+        keys.append(key)
+        if key == keys[0]:
+            raise gomq.GomqError('refused', code)
+        return request(*args, key=key, **more)
+
+    return mock.patch.object(Transport, 'request', refuse)
+
+
+class Order(Case):
+    def setUp(self):
+        super().setUp()
+        self.enterContext(without_catching_up())
+
+    def test_no_job_passes_the_left_rows_of_its_key(self):
+        ann = mail.using(key='ann')
+        for name, add in [
+            ('commit', lambda: committed(ann.enqueue)),
+            ('add_all', lambda: committed(lambda: queue.add_all([ann.prepare()])[0])),
+            ('no transaction', ann.enqueue),
+            ("Django's task", bill.using(key='ann').enqueue),
+            ('coroutine', lambda: asyncio.run(ann.enqueue_async())),
+        ]:
+            with self.subTest(name):
+                Case.setUp(self)
+                first = left(ann.enqueue)
+                left(mail.using(key='bob').enqueue)
+                second = left(ann.enqueue)
+                later = add()
+                self.assertEqual(ids(), [first.id, second.id, later.id])
+
+    def test_an_older_payload_does_not_replace_a_newer_one(self):
+        newest = mail.using(unique='u', replace=True)
+        left(lambda: newest.enqueue('old'))
+        committed(lambda: newest.enqueue('new'))
+        sweep()
+        jobs = [queue._transport.request('GET', 'jobs', {'id': id}) for id in ids()]
+        self.assertEqual([job['value']['text'] for job in jobs], ['new'])
+
+    def test_the_clocks_of_the_producers_do_not_decide(self):
+        jobs = [left(mail.using(key='ann').enqueue).id for _ in range(3)]
+        for due_at, id in enumerate(reversed(jobs)):
+            rows.filter(id=id).update(due_at=due_at)
+        sweep()
+        self.assertEqual(ids(), jobs)
+
+    def test_a_row_with_many_keys_waits_for_each(self):
+        earlier = [left(mail.using(key=f'{key}').enqueue).id for key in range(0, 1000, 100)]
+        committed(lambda: queue.add_all([mail.using(key=f'{key}').prepare() for key in range(1000)]))
+        self.assertEqual(ids()[:10], earlier)
+
+    def test_a_row_that_follows_a_waiting_row_waits_too(self):
+        first = left(mail.using(key='ann').enqueue)
+        second = left(mail.using(key='ann', unique='u').enqueue)
+        committed(mail.using(unique='u').enqueue)
+        self.assertEqual(ids(), [])
+        sweep()
+        self.assertEqual((ids(), unsent.count()), ([first.id, second.id], 0))
+
+    def test_a_full_broker_keeps_the_order(self):
+        with refused_once('DISK_FULL'):
+            jobs = [committed(mail.using(key='ann').enqueue) for _ in range(2)]
+        self.assertEqual(ids(), [])
+        self.assertRaisesRegex(gomq.GomqError, f'waits for the job {jobs[0].id}', jobs[1].status)
+        jobs.append(committed(mail.using(key='ann').enqueue))
+        self.assertEqual(ids(), [job.id for job in jobs])
+
+    def test_an_invalid_row_does_not_hold_up_its_key(self):
+        left(mail.using(key='ann', tenant='a/b').enqueue)
+        self.assertEqual([committed(mail.using(key='ann').enqueue).id], ids())
+
+    def test_a_parent_does_not_take_another_job_with_the_id_of_its_child(self):
+        child = left(mail.enqueue)
+        body = {'queue': 'another', 'body': 1, 'id': child.id}
+        queue._transport.request('POST', 'jobs', json.dumps(body).encode())
+        left(last.using(after=[child]).enqueue)
+        sweep()
+        self.assertEqual((ids(), rows.exclude(refusal='').count()), ([], 2))
 
 
 class Locks(Case):

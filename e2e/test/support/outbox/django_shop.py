@@ -27,7 +27,7 @@ def bill():
     pass
 
 
-@gomq.connect(os.environ['GOMQ_URL']).queue('default').task
+@gomq.connect(os.environ['GOMQ_URL']).queue('default').task(key='shop')
 def ship():
     pass
 

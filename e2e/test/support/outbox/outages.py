@@ -12,8 +12,8 @@ from gomq._transport import Transport
 
 gomq._pending.SWEEP_SECONDS = gomq._relay.SWEEP_SECONDS = 0.2
 gomq._sent_rows._LATER_SECONDS = 0.1
-# On a busy machine, a commit must still get its answer.
-gomq._relay._COMMIT_PATIENCE_SECONDS = 30
+# On a busy machine, a commit and a sweep must still get their answers.
+gomq._relay._COMMIT_PATIENCE_SECONDS = gomq._relay._SWEEP_PATIENCE_SECONDS = 30
 _exchange = Transport._exchange
 
 

@@ -47,6 +47,21 @@ class Cases(unittest.TestCase):
         self.assertEqual(book.job(parent.id).status().state, 'blocked')
         until(lambda: count_unsent() == 0)
 
+    def test_a_commit_first_sends_the_left_rows_of_its_key(self):
+        def commit(task):
+            with Session(engine) as session, session.begin():
+                return outbox.enqueue(session, task).id
+
+        with without_catching_up():
+            with outage():
+                first, other, second = (commit(book.using(key=key)) for key in ('ann', 'bob', 'ann'))
+            gomq._relay._resting_until.clear()
+            third = commit(book.using(key='ann'))
+            self.assertEqual([job.id for job in book.queue.jobs()][-3:], [first, second, third])
+        commit(book.using(key='bob'))
+        self.assertEqual(book.job(other).status().state, 'queued')
+        until(lambda: count_unsent() == 0)
+
     def test_a_commit_holds_no_lock_while_it_sends_and_deletes_its_row_later(self):
         with without_catching_up(), without_deleting(), writing_meanwhile(engine.url.database):
             with Session(engine) as session, session.begin():

@@ -16,7 +16,7 @@ orders = sa.Table('orders', metadata, sa.Column('job', sa.Text))
 outbox = Outbox(engine, metadata)
 
 
-@gomq.connect(os.environ['GOMQ_URL']).queue('default').task
+@gomq.connect(os.environ['GOMQ_URL']).queue('default').task(key='shop')
 def ship():
     pass
 

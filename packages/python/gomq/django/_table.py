@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
+from functools import reduce
+from operator import or_
 from typing import Any, TypeVar
 
 from django.apps import apps
 from django.db import connections, router, transaction
+from django.db.models import Q
 
 from .._outbox import BATCH_ROWS_MAX, TABLE_NAME, Row
 
@@ -45,7 +48,7 @@ class Table:
         return key in _migrated
 
     def insert(self, row: Row) -> None:
-        self._rows().create(**vars(row))
+        self._rows().create(**row.columns)
         _written.add(self.alias)
 
     def find(self, ids: Collection[str]) -> list[Row]:
@@ -57,6 +60,13 @@ class Table:
         rows = self._rows() if queues is None else self._rows().filter(queue__in=queues)
         return _read(rows.filter(due_at__lte=time).order_by('due_at')[:BATCH_ROWS_MAX])
 
+    def first_with(self, names: Collection[str], before: int | None, without: Collection[str]) -> Row | None:
+        if not self.exists():
+            return None
+        rows = self._rows() if before is None else self._rows().filter(position__lt=before)
+        named = reduce(or_, (Q(names__contains=name) for name in names))
+        return next(iter(_read(rows.filter(named).exclude(id__in=without).order_by('position')[:1])), None)
+
     def delete(self, ids: Collection[str]) -> None:
         # Django's `delete` would read first if the project has a receiver, and SQLite then does not wait for its lock.
         self._rows().filter(id__in=ids)._raw_delete(self.alias)
@@ -64,7 +74,7 @@ class Table:
     def replace(self, row: Row, others: Collection[Row]) -> bool:
         with transaction.atomic(self.alias):
             if is_same := bool(self._rows().filter(id=row.id, due_at=row.due_at)._raw_delete(self.alias)):
-                self._rows().bulk_create([_model()(**vars(each)) for each in others])
+                self._rows().bulk_create([_model()(**each.columns) for each in others])
         return is_same
 
     def wait_for(self, call: Callable[[], _Answer]) -> _Answer:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 from collections import deque
 from collections.abc import Callable, Mapping
@@ -9,15 +10,16 @@ from functools import partial
 from typing import Any
 
 from asgiref.sync import AsyncToSync, sync_to_async
-from django.db import connections
+from django.db import connections, transaction
 
 from .._handle import JobHandle, deadline_in
 from .._outbox import follow_duplicates, jobs_in, path_of
 from .._pending import Pending
 from .._relay import send_committed
+from .._row_order import first_unsent, names_of
 from .._transport import Transport, is_busy, warn_once
 from .._values import encode
-from ._table import Table
+from ._table import Table, tables_in_use
 from ._test_case import is_in_test_case, on_release
 
 # The latest jobs without a row that were duplicates, each with the id of the earlier job. A parent may name them.
@@ -58,11 +60,27 @@ def add_on_commit(
     return pending.handles
 
 
+def add_behind_rows(transport: Transport, timeout: float, request: Mapping[str, Any]) -> list[JobHandle] | None:
+    """Outside a transaction: uses the outbox if that has a row which the jobs must not pass. None if it has not."""
+    if not (names := names_of(request)) or transport.stand_in() is not None:
+        return None
+    table = None
+    # Such a job needs no database, so it is added even if that is down.
+    with contextlib.suppress(Exception):
+        table = next((each for each in tables_in_use() if first_unsent(each, names)), None)
+    if table is None:
+        return None
+    with transaction.atomic(table.alias):
+        return add_on_commit(transport, timeout, request)
+
+
 class Transactions:
     """The `gomq._outbox.Framework` for `@queue.task` and prepared tasks."""
 
     def add(self, transport: Transport, timeout: float, request: Mapping[str, Any], /) -> list[JobHandle] | None:
-        if not any(map(is_in_test_case, waiting := _in_transaction())):
+        if not (waiting := _in_transaction()):
+            return add_behind_rows(transport, timeout, request)
+        if not any(map(is_in_test_case, waiting)):
             return add_on_commit(transport, timeout, request)
         pending = Pending(transport, timeout, request)
         _after_all_released(waiting, lambda: _send_without_row(pending, timeout))
@@ -73,9 +91,13 @@ class Transactions:
     ) -> list[JobHandle] | None:
         """A coroutine is inside a transaction only while the thread of that waits for it, in `async_to_sync`."""
         caller = getattr(AsyncToSync.executors, 'current', None)
-        if caller is None or caller._broken:
-            return None
-        handles: list[JobHandle] | None = await sync_to_async(self.add)(transport, timeout, request)
+        if caller is not None and not caller._broken:
+            handles: list[JobHandle] | None = await sync_to_async(self.add)(transport, timeout, request)
+        elif names_of(request):
+            add = sync_to_async(add_behind_rows, thread_sensitive=caller is None)
+            handles = await add(transport, timeout, request)
+        else:
+            handles = None
         return handles
 
 

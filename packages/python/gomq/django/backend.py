@@ -27,7 +27,7 @@ from ._handler import handlers_of
 from ._progress import apply_progress
 from ._table import tables_in_use
 from ._task import Task, check_options, job_options
-from ._transactions import add_on_commit
+from ._transactions import add_behind_rows, add_on_commit
 
 __all__ = ['TaskBackend', 'job_options']
 
@@ -74,10 +74,11 @@ class TaskBackend(BaseTaskBackend):
             update(result, id=handles[0].id, enqueued_at=time_of(call.enqueued_at))
             signals.task_enqueued.send_robust(type(self), task_result=result)
 
-        if handles := add_on_commit(queue._transport, queue._timeout, queue._request_of(job), announce) or []:
+        transport, timeout, request = queue._transport, queue._timeout, queue._request_of(job)
+        if handles := add_on_commit(transport, timeout, request, announce) or []:
             update(result, id=handles[0].id)
         else:
-            handles = [queue._add(job, deadline_in(queue._timeout))]
+            handles = add_behind_rows(transport, timeout, request) or [queue._add(job, deadline_in(timeout))]
             announce()
         return result
 
