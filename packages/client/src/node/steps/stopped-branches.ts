@@ -15,14 +15,17 @@ export function allowUnhandled(stop: Error): void {
 }
 
 function listen(): void {
-  if (!process.listeners('unhandledRejection').some(isMarked)) process.on('unhandledRejection', listener)
+  if (!process.listeners('unhandledRejection').some(isMarked)) process.prependListener('unhandledRejection', listener)
 }
 
-/** Any other rejection is raised again without this listener, so that Node.js treats it as it would have. */
+/**
+ * Any other rejection is treated as it would be without this listener. Node.js then acts only if it is raised again,
+ * and a test runner only if it has the only listener.
+ */
 function listener(reason: unknown): void {
-  if (isMarked(reason) || process.listenerCount('unhandledRejection') > 1) return
+  if (isMarked(reason)) return
   process.off('unhandledRejection', listener)
-  void Promise.reject(reason)
+  if (process.listenerCount('unhandledRejection') === 0) void Promise.reject(reason)
   setImmediate(listen)
 }
 Object.defineProperty(listener, MARK, { value: true })
