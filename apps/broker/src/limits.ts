@@ -135,6 +135,9 @@ export const SCRUB_WITHIN_MS_DEFAULT = 86_400_000
 /** Most messages that one request erases. Their offsets and topics are held in memory. */
 export const ERASED_AT_ONCE_MAX = 1_000_000
 
+/** Most jobs of a tenant that one request erases. Their offsets are stored with each step of the erasure. */
+export const ERASED_TENANT_JOBS_MAX = 10_000
+
 /** Messages that are erased in one step of the engine; more would delay other clients' messages. */
 export const ERASED_PER_STEP = 1_000
 

@@ -41,6 +41,7 @@ export interface Commands {
     | 'put'
     | 'remove'
     | 'draft'
+    | 'draftFor'
     | 'raiseDraft'
     | 'deleteTopic'
     | 'doomedBy'

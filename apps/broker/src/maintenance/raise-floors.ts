@@ -58,7 +58,10 @@ async function raiseInSteps(
 }
 
 /** For each policy with `keepAckedMs`, the offset below which its messages are old enough. */
-export async function agedFloors(log: Log, { rules, nowMs }: SurveyRules): Promise<WantedFloor[]> {
+export async function agedFloors(
+  log: Pick<Log, 'offsetForTime'>,
+  { rules, nowMs }: Pick<SurveyRules, 'rules' | 'nowMs'>,
+): Promise<WantedFloor[]> {
   const floors: WantedFloor[] = []
   for (const { filter, keepAckedMs } of rules.map(({ policy }) => policy))
     if (keepAckedMs !== undefined)

@@ -46,8 +46,9 @@ export interface ScrubsOptions {
 }
 
 /**
- * Gets removed messages out of all files by a deadline. Twice within the deadline, and on request, it looks for removed
- * messages. Only if there are any does it write:
+ * Gets removed messages out of all files by a deadline. It looks for removed messages twice within the deadline, on
+ * request, and when a policy begins to compact: readers get a replaced value for as long as it is in the files. Only if
+ * there are any does it write:
  *
  *     seal the active segment -> replace both snapshots -> rewrite the segments that hold removed messages
  *
@@ -58,6 +59,8 @@ export class Scrubs {
   /** No file holds a message that was removed before this time, ms since 1970. */
   #cleanAsOfMs: number
   #scrubbedTo = 0
+  /** The compacting policies that have reached the whole log, by {@link compactionsOf}. */
+  #compacted: ReadonlySet<string> | undefined
   /** Other brokers have removed tombstones below this offset, so this log must not keep the values that they hide. */
   tombstonesTo = 0
   #failed: { readonly atMs: number; readonly request: string; readonly waitMs: number } | undefined
@@ -96,8 +99,8 @@ export class Scrubs {
     this.#scrubbedTo = 0
   }
 
-  /** Scrubs, if the deadline, a request or the cluster asks for it. Must not run beside another task of the cleaner. */
-  async runIfDue({ erasures }: CommittedState): Promise<void> {
+  /** Scrubs, if a scrub is due. Must not run beside another task of the cleaner. */
+  async runIfDue({ erasures, policies }: CommittedState): Promise<void> {
     const { log, scheduler, withinMs } = this.#options
     const nowMs = scheduler.nowMs()
     const requestAt = erasures.scrubAt
@@ -105,7 +108,9 @@ export class Scrubs {
     const hasPassed = (sinceMs: number, waitMs: number) => Math.abs(nowMs - sinceMs) >= waitMs
     const compactedTo = this.isCompactionDue ? this.tombstonesTo : 0
     const isAsked = requestAt > this.#scrubbedTo || compactedTo > 0
-    if (!isAsked && !hasPassed(this.#cleanAsOfMs, withinMs / 2)) return
+    const compactions = compactionsOf(policies, Number.POSITIVE_INFINITY)
+    this.#compacted ??= compactionsOf(policies, log.tombstones.compactedTo)
+    if (!isAsked && compactions.isSubsetOf(this.#compacted) && !hasPassed(this.#cleanAsOfMs, withinMs / 2)) return
     const request = `${requestAt} ${compactedTo}`
     const failed = this.#failed?.request === request ? this.#failed : undefined
     if (failed !== undefined && !hasPassed(failed.atMs, failed.waitMs)) return
@@ -117,6 +122,7 @@ export class Scrubs {
     if (outcome !== 'done') return
     this.#cleanAsOfMs = nowMs
     this.#scrubbedTo = requestAt
+    this.#compacted = compactions
     log.tombstones.handleScrubbed(compactedTo as Offset)
     // The leader asks again if that was not enough. A request that has come meanwhile needs its own scrub.
     if (this.tombstonesTo === compactedTo) this.tombstonesTo = 0
@@ -161,4 +167,12 @@ export class Scrubs {
     }
     return true
   }
+}
+
+/** A text for each policy that began to compact by offset `to`. The text changes when the policy may remove more. */
+function compactionsOf(policies: CommittedState['policies'], to: number): Set<string> {
+  const compacting = [...policies.values()].filter(
+    ({ policy, compactsSince = 0 }) => policy.isCompacted && compactsSince <= to,
+  )
+  return new Set(compacting.map(({ policy, compactsSince }) => `${compactsSince} ${policy.tombstoneMs}`))
 }

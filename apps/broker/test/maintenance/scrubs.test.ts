@@ -6,7 +6,7 @@ const HOUR_MS = 3_600_000
 
 /** A requested scrub whose snapshots cannot be written until `world.isFailing` is false. */
 function requestedScrub() {
-  const world = { nowMs: 1, isFailing: true, attemptsAtMs: [] as number[] }
+  const world = { nowMs: 1, isFailing: true, policies: [] as object[], attemptsAtMs: [] as number[] }
   const snapshots = {
     olderBeginOffset: 0,
     replaceAll: async () => {
@@ -36,7 +36,7 @@ function requestedScrub() {
   /** Lets time pass, with a cleaning every ten seconds. */
   const pass = async (ms: number) => {
     for (const endMs = world.nowMs + ms; world.nowMs < endMs; world.nowMs += 10_000)
-      await scrubs.runIfDue({ erasures: { erasedAt: 5, scrubAt: 10 } } as never)
+      await scrubs.runIfDue({ erasures: { erasedAt: 5, scrubAt: 10 }, policies: world.policies } as never)
   }
   return { world, scrubs, pass, tombstones }
 }
@@ -48,6 +48,22 @@ test('a scrub that failed once, as when the broker became the leader meanwhile, 
   world.isFailing = false
   await pass(10_000)
   expect(scrubs.scrubbedTo).toBe(10)
+})
+
+test('a policy that begins to compact, or keeps tombstones for another time, causes one scrub', async () => {
+  const { world, pass } = requestedScrub()
+  world.isFailing = false
+  const scrubsWith = async (policy: object) => {
+    world.policies = [{ policy, compactsSince: 7 }]
+    world.attemptsAtMs = []
+    await pass(60_000)
+    return world.attemptsAtMs.length
+  }
+  await pass(10_000)
+  expect(await scrubsWith({ isCompacted: false })).toBe(0)
+  expect(await scrubsWith({ isCompacted: true, tombstoneMs: 5 })).toBe(1)
+  expect(await scrubsWith({ isCompacted: true, tombstoneMs: 5, maxCount: 9 })).toBe(0)
+  expect(await scrubsWith({ isCompacted: true, tombstoneMs: 0 })).toBe(1)
 })
 
 test('a scrub that keeps failing is tried ever more seldom, but at least once in a 24th of the deadline', async () => {
@@ -78,7 +94,7 @@ test.for([true, false])(
   'a request to compact during a scrub gets its own at once; the first fails: %s',
   async (fails) => {
     const { world, scrubs, tombstones } = requestedScrub()
-    const run = () => scrubs.runIfDue({ erasures: { erasedAt: 5, scrubAt: 10 } } as never)
+    const run = () => scrubs.runIfDue({ erasures: { erasedAt: 5, scrubAt: 10 }, policies: world.policies } as never)
     world.isFailing = fails
     const first = run()
     scrubs.tombstonesTo = 10

@@ -49,7 +49,7 @@ export function RemovalButtons({ group: { name } }: ButtonProps): JSX.Element {
       />
       <Change
         label="Delete"
-        confirmation={`Delete ${groupText(name)}?${isQueue ? '' : ' The messages stay in their topics.'}`}
+        confirmation={`Delete ${groupText(name)}?`}
         operation="deleteGroup"
         input={{ name }}
         done={() => `${groupText(name)} is deleted.`}

@@ -2,6 +2,8 @@ import type { JobInfo } from '@gomq/api'
 import { isJobEnd } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { Change } from '../parts/change.js'
+import { usePermissions } from '../permissions.js'
+import { EraseButton } from '../topics/erase-messages.js'
 import { groupUrl } from '../words.js'
 import { RUN_STATES } from './job-words.js'
 
@@ -12,7 +14,8 @@ export function JobButtons(props: {
   readonly onDone: () => void
 }): JSX.Element {
   const { job, hasSteps, onDone } = props
-  const { id, state, group, children } = job
+  const { id, state, group, queue, topic, offset, children } = job
+  const { mayAdminister } = usePermissions(topic)
   return (
     <>
       {state === 'dead' && (
@@ -84,6 +87,12 @@ export function JobButtons(props: {
           operation="removeJob"
           input={{ id, children: true }}
           done={() => 'The flow is removed.'}
+          onDone={() => location.replace(groupUrl(group))}
+        />
+      )}
+      {mayAdminister && (
+        <EraseButton
+          query={{ filter: queue == null ? topic : group, offsets: [offset] }}
           onDone={() => location.replace(groupUrl(group))}
         />
       )}

@@ -1,4 +1,5 @@
 import type { JobCounts, JobInfo } from '@gomq/api'
+import { groupOfQueue } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { call } from '../broker.js'
@@ -6,6 +7,7 @@ import { useChangeCount } from '../change-count.js'
 import { Paged } from '../parts/paged.js'
 import { usePolled } from '../poll.js'
 import { inPlace, useFrozen } from '../steady.js'
+import { EraseOffer } from '../topics/erase-messages.js'
 import { FilterBar } from './filter-bar.js'
 import { JobActions } from './job-actions.js'
 import { isFiltered, isSearch, type JobFilter, listUrl, orderOf, queryOf, sortOf } from './job-filter.js'
@@ -51,6 +53,14 @@ export function JobList({ group, filter }: ListProps): JSX.Element {
         <Paged key={key} list="listJobs" input={input}>
           {rows}
         </Paged>
+      )}
+      {isFiltered(filter) && (
+        <EraseOffer
+          key={`erase ${key}`}
+          filter={queue === undefined ? undefined : groupOfQueue(queue)}
+          messageKey={filter.key}
+          tenant={tenant}
+        />
       )}
     </>
   )

@@ -5,6 +5,7 @@ import { call } from '../broker.js'
 import { submitted } from '../parts/form.js'
 import { Heading } from '../parts/heading.js'
 import { usePolled } from '../poll.js'
+import { EraseOffer } from '../topics/erase-messages.js'
 import { countText, cursorBefore, groupText, groupUrl, messageIn, pageUrl, withQuery } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 
@@ -38,6 +39,7 @@ export function MessagesPage({ query }: { readonly query: Readonly<Record<string
         ))}
         <button type="submit">Search</button>
       </form>
+      {!isNewest && <EraseOffer key={JSON.stringify(query)} filter={query['topic']} messageKey={query['key']} />}
       {text === undefined ? (
         <FoundMessages
           query={query}

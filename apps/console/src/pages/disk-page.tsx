@@ -9,6 +9,7 @@ import { Moment } from '../parts/moment.js'
 import { type Column, Table } from '../parts/table.js'
 import { usePermissions } from '../permissions.js'
 import { usePolled } from '../poll.js'
+import { EraseOffer } from '../topics/erase-messages.js'
 import { bytesText, countText, groupText, groupUrl, lastsText, pageUrl } from '../words.js'
 import { Erasures } from './erasures.js'
 
@@ -21,7 +22,7 @@ const KEEPERS: Readonly<Record<DiskShare['keeper'], readonly [string, string, st
   retries: ['Retries of', 'Retry or purge', 'groups'],
   deadLetters: ['Dead letters of', 'Redrive or discard', 'groups'],
   delayed: ['Delayed messages', 'Deliver or cancel', 'schedules'],
-  results: ['Job results', 'Remove done jobs'],
+  results: ['Job results and output', 'Remove jobs, or keep fewer'],
   retained: ['Retained messages', 'Delete the topic', 'topics'],
   removed: ['Removed, not cleaned yet', 'Wait for the cleaner'],
 }
@@ -32,7 +33,7 @@ const JOB_KEEPERS: Readonly<Partial<Record<DiskShare['keeper'], readonly [string
   retries: ['Retrying jobs', 'Run or remove them', 'retrying'],
   deadLetters: ['Dead jobs', 'Retry or remove them', 'dead'],
   delayed: ['Delayed and blocked jobs', 'Run or remove them', 'delayed'],
-  results: ['Job results', 'Remove done jobs', 'done'],
+  results: ['Job results and output', 'Remove jobs, or keep fewer'],
 }
 
 /** The queue or group whose jobs a topic stores; undefined: it is a topic of users. */
@@ -96,6 +97,7 @@ export function DiskPage(): JSX.Element {
           </>
         )}
       </Loaded>
+      <EraseOffer />
       {mayMonitor && <Erasures />}
     </>
   )

@@ -50,7 +50,7 @@ export function Erasures(): JSX.Element {
         columns={[
           { head: 'Topics', cell: ({ filter }) => <code>{filter}</code> },
           { head: 'Requested', cell: ({ askedAt }) => <Moment at={askedAt} /> },
-          { head: 'Messages', isNumber: true, cell: ({ messages }) => countText(messages) },
+          { head: 'Messages and jobs', isNumber: true, cell: ({ messages }) => countText(messages) },
           { head: 'Copies', isNumber: true, cell: ({ copies }) => countText(copies) },
           {
             head: 'State',

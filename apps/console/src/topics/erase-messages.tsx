@@ -2,14 +2,17 @@ import type { ErasureQuery } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Change } from '../parts/change.js'
-import { Field } from '../parts/fields.js'
-import { FormCard } from '../parts/form-card.js'
-import { messagesText } from '../words.js'
+import { ChoiceField, Field } from '../parts/fields.js'
+import { FormCard, useFormButton } from '../parts/form-card.js'
+import { usePermissions } from '../permissions.js'
+import { groupText } from '../words.js'
 
 /** An erasure answers when the files of all brokers and the archive are clean. */
 const TIMEOUT_MS = 600_000
 
-/** Erases messages with all their copies, also from the disks and the archive. */
+const SUBJECTS = { key: 'the messages and jobs of a key', tenant: 'the jobs of a tenant' }
+
+/** Erases messages or jobs with all their copies, also from the disks and the archive. */
 export function EraseButton(props: {
   readonly query: ErasureQuery
   readonly isSubmit?: boolean
@@ -20,30 +23,66 @@ export function EraseButton(props: {
       label="Erase"
       isSubmit={props.isSubmit ?? false}
       confirmation={{
-        dryRun: ({ messages }) => `Erase ${messagesText(messages)} permanently, also from the disks and the archive?`,
+        dryRun: ({ messages, copies }) =>
+          messages + copies === 0
+            ? 'Nothing matches. Erase all the same?'
+            : 'Erase permanently, also from the disks and the archive?',
       }}
       operation="eraseMessages"
       input={props.query}
       timeoutMs={TIMEOUT_MS}
-      done={({ messages }) => `Erased: ${messagesText(messages)}.`}
+      done={({ messages, copies }) => (messages + copies === 0 ? 'Nothing is erased.' : 'The erasure is done.')}
       onDone={props.onDone}
     />
   )
 }
 
-/** Erases all messages of some topics that have one key. */
-export function EraseKeyForm({
-  filter,
-  onClose,
-}: {
-  readonly filter: string
-  readonly onClose: () => void
-}): JSX.Element {
-  const [key, setKey] = useState('')
-  const field = <Field label="The whole key" name="key" required placeholder="customer-7" value={key} onText={setKey} />
+/** What the form holds at first. */
+interface Proposed {
+  /** A topic filter, or the group of a queue. */
+  readonly filter?: string | undefined
+  readonly messageKey?: string | undefined
+  readonly tenant?: string | undefined
+}
+
+/** The button that opens an {@link EraseForm}, for users who administer something. */
+export function EraseOffer(props: Proposed): JSX.Element | null {
+  const { mayAdminister } = usePermissions()
+  const [button, close] = useFormButton('Erase by key or tenant')
+  if (!mayAdminister) return null
   return (
-    <FormCard title="Erase the messages of a key" fields={field} onClose={onClose}>
-      <EraseButton isSubmit query={{ filter, key }} onDone={onClose} />
+    <>
+      <div class="buttons">{button}</div>
+      {close && <EraseForm {...props} onClose={close} />}
+    </>
+  )
+}
+
+/** Erases all that has one key, or the jobs of one tenant. */
+export function EraseForm(props: Proposed & { readonly onClose: () => void }): JSX.Element {
+  const { filter: given = '#', messageKey, tenant, onClose } = props
+  const [place, setPlace] = useState(groupText(given))
+  const [by, setBy] = useState<keyof typeof SUBJECTS>(tenant && !messageKey ? 'tenant' : 'key')
+  const [names, setNames] = useState({ key: messageKey ?? '', tenant: tenant ?? '' })
+  // A filter with the name of a queue would also cover the topic of that name.
+  const filter = place === groupText(given) ? given : place
+  const fields = (
+    <>
+      <Field
+        label={by === 'key' ? 'The whole key' : 'The tenant'}
+        name={by}
+        required
+        placeholder={by === 'key' ? 'customer-7' : 'acme'}
+        value={names[by]}
+        onText={(name) => setNames({ ...names, [by]: name })}
+      />
+      <ChoiceField label="What to erase" choices={SUBJECTS} value={by} onChange={setBy} />
+      <Field label="In the topics or queues" name="filter" required placeholder="#" value={place} onText={setPlace} />
+    </>
+  )
+  return (
+    <FormCard title={`Erase ${SUBJECTS[by]}`} fields={fields} onClose={onClose}>
+      <EraseButton isSubmit query={{ filter, [by]: names[by] }} onDone={onClose} />
     </FormCard>
   )
 }

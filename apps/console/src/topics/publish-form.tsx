@@ -63,7 +63,8 @@ export function PublishForm(props: {
         ) : (
           'Every consumer of the topic gets it. '
         )}
-        {retain && `It ${value === '' ? 'is empty, so it removes' : 'replaces'} the topic's retained message.`}
+        {retain &&
+          `It ${(isJson ? value.trim() === '""' : value === '') ? 'is empty, so it removes' : 'replaces'} the topic's retained message.`}
       </p>
     </details>
   )

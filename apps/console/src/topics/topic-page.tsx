@@ -11,7 +11,7 @@ import { Switch } from '../parts/switch.js'
 import { usePermissions } from '../permissions.js'
 import { usePolled } from '../poll.js'
 import { pageUrl } from '../words.js'
-import { EraseKeyForm } from './erase-messages.js'
+import { EraseForm } from './erase-messages.js'
 import { LiveMessages } from './live-messages.js'
 import { PublishForm } from './publish-form.js'
 import { TopicPublishers } from './topic-publishers.js'
@@ -68,7 +68,7 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
           />
         )}
       </div>
-      {closeErase && <EraseKeyForm filter={topic} onClose={closeErase} />}
+      {closeErase && <EraseForm filter={topic} onClose={closeErase} />}
       <PublishForm topic={isFilter ? '' : topic} />
       {isLive ? (
         <LiveMessages filter={topic} />

@@ -49,7 +49,7 @@ Examples:
   gomqctl disk --sum                                      summed for each policy, group and so on
 
 A topic has one line for each reason why its messages are kept. The commands that it names
-only show what would be removed, where they can; 'jobs remove' removes at once.
+only show what would be removed.
 On a terminal, many small topics with one prefix share a line.
 `,
     action: async ({ call, globals, reporter }, { top, sum }: { top?: number; sum?: boolean }) => {
@@ -98,7 +98,8 @@ function keeperText({ keeper, name, topic }: DiskShare): string {
 function remedyOf({ keeper, name, clientId, topic }: DiskShare, isTable: boolean): string {
   if (keeper === 'removed')
     return `wait for the cleaner${isTable ? ', which leaves small amounts for up to a day' : ''}`
-  if (keeper === 'results') return `gomqctl jobs remove ${ownerOption(topic.slice(RESULTS_PREFIX.length))} --state done`
+  if (keeper === 'results')
+    return `gomqctl jobs list ${ownerOption(topic.slice(RESULTS_PREFIX.length))}${isTable ? '' : ', then remove'}`
   if (queueOf(topic) !== undefined)
     return `gomqctl jobs list ${ownerOption(topic)}${keeper === 'delayed' ? ' --state delayed,blocked' : ''}${isTable ? '' : ', then remove'}`
   if (keeper === 'delayed') return `gomqctl delayed list ${shellWord(topic)}`

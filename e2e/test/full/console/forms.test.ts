@@ -181,14 +181,14 @@ test('an operator erases the messages of a key and one message, scrubs, and dele
   const page = await open('topics/people')
   await press(page, 'Erase by key')
   await fill(page, 'The whole key', 'ann')
-  await change(page, 'Erase', 'Erase 2 messages permanently')
-  await see(page, 'Erased: 2 messages.')
+  await change(page, 'Erase', '2 messages of people would be erased')
+  await see(page, '2 messages of people are erased.')
   await page
     .getByRole('row', { name: /about bo/ })
     .getByRole('link')
     .click()
-  await change(page, 'Erase', 'Erase 1 message permanently')
-  await see(page, 'Erased: 1 message.')
+  await change(page, 'Erase', '1 message of people would be erased')
+  await see(page, '1 message of people is erased.')
   expect(await stored('people')).toMatchObject([{ key: 'cy' }])
   await follow(page, 'Disk')
   await expect

@@ -105,8 +105,8 @@ test('a user of queues reads no word of groups and no shell command, and the dis
       /\$queues|\$results|group|consumer|dead.letter|gomqctl/i,
     )
   }
-  await follow(page, 'Remove done jobs')
-  await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('Done')])
+  await page.getByRole('row', { name: 'Job results' }).getByRole('link', { name: 'Remove jobs' }).first().click()
+  await expect.poll(() => rowsOf(page)).toContainEqual(expect.stringContaining('Done'))
   await page.goBack()
   await follow(page, 'Run or remove them')
   await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('Delayed')])

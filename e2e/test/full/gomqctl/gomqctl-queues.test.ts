@@ -22,7 +22,7 @@ test('a program works on a queue, and learns the id and the kind of each job', a
   expect((await run(`jobs show --queue emails ${id}`)).out).toMatch(/of queue emails: done.*value: \{"to":"ann"\}/s)
   const { out: disk } = await run('disk')
   expect(disk).toMatch('$queues/emails\tjobs of queue\temails')
-  expect(disk).toMatch('gomqctl jobs remove --queue emails --state done')
+  expect(disk).toMatch(/results of jobs.*gomqctl jobs list --queue emails/)
 })
 
 test('an operator runs, lists, retries and removes jobs', async () => {

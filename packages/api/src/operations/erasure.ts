@@ -1,11 +1,11 @@
-import { isOfQueue } from '@gomq/protocol'
+import { isOfQueue, TENANT_BYTES_MAX } from '@gomq/protocol'
 import { type Field, flag, refuse, required, text, topicFilter } from '../field.js'
 import type { DryRunInput, NoInput, Operation } from '../operation.js'
 import { EFFECT, type WithEffect } from '../parts/effect.js'
 import { ONE_GROUP } from '../parts/group-fields.js'
 import { boolean, count, list, literal, object, optional, string } from '../shape.js'
 
-/** The messages to erase: those with these offsets, or all with this key. */
+/** The messages to erase: those with these offsets, all with this key, or the jobs of this tenant. */
 export interface ErasureQuery {
   /** The topics of the messages; `$queues/emails` for the jobs of the queue `emails`. */
   readonly filter: string
@@ -13,11 +13,13 @@ export interface ErasureQuery {
   readonly offsets?: readonly number[] | undefined
   /** The whole key; bytes in base64. */
   readonly key?: string | undefined
+  /** Reaches the jobs that queues keep, up to 10,000 for each request. */
+  readonly tenant?: string | undefined
 }
 
 /** What was erased, or would be. */
 export interface ErasureResult extends WithEffect {
-  /** Messages in the topics of the filter, including those that are still delayed. */
+  /** Messages and jobs in the topics of the filter, including those that are still delayed. */
   readonly messages: number
   /** Their dead letters, and the other copies that the broker has made of them. */
   readonly copies: number
@@ -35,7 +37,7 @@ const OFFSETS: Field<readonly number[]> = {
     items: { type: 'integer', minimum: 0 },
     minItems: 1,
     maxItems: OFFSETS_MAX,
-    description: 'Offsets of the messages. Give this or `key`.',
+    description: 'Offsets of the messages. Give this, `key` or `tenant`.',
   },
   parse: (value, name) =>
     Array.isArray(value) &&
@@ -63,13 +65,14 @@ export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult>
     filter: required(FILTER),
     offsets: OFFSETS,
     key: text(KEY_LENGTH_MAX, 'Erases all messages with this key; bytes in base64.'),
+    tenant: text(TENANT_BYTES_MAX, 'Erases the jobs of this tenant that queues keep, up to 10,000.'),
     dryRun: flag('Only reports what would be erased.'),
   },
   example: '{"filter": "orders/#", "key": "customer-7"}',
   answer: {
     description: 'What is erased, or would be.',
     shape: object<ErasureResult>({
-      messages: count('Messages in the topics of the filter, including those that are still delayed.'),
+      messages: count('Messages and jobs in the topics of the filter, including those that are still delayed.'),
       copies: count('Their dead letters, and the other copies that the broker has made of them.'),
       missing: list(count('A given offset at which no message is stored.')),
       effect: EFFECT,
@@ -109,7 +112,7 @@ export const listErasures: Operation<NoInput, { readonly items: readonly Erasure
             ['log', 'archive', 'objects', 'disks', 'done', 'incomplete'],
             'It erases in the `log`, searches the `archive`, writes its `objects` again, and scrubs the `disks`. It ends as `done` or `incomplete`.',
           ),
-          messages: count('Messages that are erased so far.'),
+          messages: count('Messages and jobs that are erased so far.'),
           copies: count('Their copies that are erased so far.'),
           missing: list(count('A given offset at which no message is stored.')),
           unreached: list(string('A place that it could not reach, in words.')),

@@ -298,7 +298,7 @@ export const deleteGroup: Planned<{ readonly name: string }, GroupInfo> = planne
     path: '/v1/groups',
     permission: 'manage',
     summary:
-      'Removes a consumer group that has no consumers. Its messages stay in their topics. A queue is removed with its jobs and its schedules.',
+      'Removes a consumer group that has no consumers. A policy that waited for it then removes messages. A queue is removed with its jobs and its schedules.',
     input: { name: ONE_GROUP },
     answer: { description: 'The group as it was.', shape: GROUP },
     problems: [404, 409, 507],

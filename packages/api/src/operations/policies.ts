@@ -129,8 +129,8 @@ export const setPolicy: Operation<
       object<PolicyPreview>({
         dryRun: literal([true]),
         before: count('Messages below this offset would be removed.'),
-        deadBytes: count('Bytes of stored batches that would be removed.'),
-        liveBytes: count('Bytes of stored batches of its topics that would stay.'),
+        deadBytes: count('Bytes of the messages that the effect counts as removed.'),
+        liveBytes: count('Bytes of the messages of its topics that would stay.'),
         policy: POLICY,
         ...LOST_WORK,
         effect: EFFECT,

@@ -27,9 +27,10 @@ export function effectText({ effect = [], dryRun }: WithEffect & { readonly dryR
   if (dryRun && effect.length === 0) return ['nothing would be removed, skipped, started or opened up']
   return effect.map((each) => {
     const [one, several, infinitive] = VERBS[each.fate]
-    const verb =
-      each.count === 0 ? `may ${infinitive}` : dryRun ? `would ${infinitive}` : each.count === 1 ? one : several
-    return `${subjectOf(each)} ${verb}${each.reason === undefined ? '' : `: ${each.reason}`}`
+    const reason = each.reason === undefined ? '' : `: ${each.reason}`
+    const verb = dryRun ? `would ${infinitive}` : each.count > 1 ? several : one
+    if (each.count > 0) return `${subjectOf(each)} ${verb}${reason}`
+    return `${each.bound === 'up to' ? `nothing ${verb}` : `${subjectOf(each)} may ${infinitive}`}${reason}`
   })
 }
 

@@ -15,7 +15,7 @@ const FATES = [
   'allowed',
   'denied',
 ] as const
-const NOUNS = ['message', 'job', 'dead letter', 'copy', 'schedule', 'user', 'token'] as const
+const NOUNS = ['message', 'job', 'dead letter', 'copy', 'record', 'schedule', 'user', 'token'] as const
 const OWNERS = ['queue', 'group', 'subscriber', 'topic', 'user'] as const
 const STATES = [...JOB_STATES, 'unfinished', 'finished', 'unread', 'stored'] as const
 
@@ -25,7 +25,7 @@ export interface Consequence {
   readonly fate: (typeof FATES)[number]
   readonly noun: (typeof NOUNS)[number]
   readonly count: number
-  /** Present if `count` is not exact. At least 0: they were not counted. */
+  /** Present if `count` is not exact. At least 0: they were not counted. Up to 0: none, for the `reason`. */
   readonly bound?: 'at least' | 'up to'
   /** Their state before the change. `finished`: done or cancelled. */
   readonly state?: JobState | 'unfinished' | 'finished' | 'unread' | 'stored'
@@ -62,7 +62,9 @@ const CONSEQUENCES = list(
     fate: literal(FATES),
     noun: literal(NOUNS),
     count: count('How many have this fate.'),
-    bound: optional(literal(['at least', 'up to'], 'Present if `count` is not exact. At least 0: not counted.')),
+    bound: optional(
+      literal(['at least', 'up to'], 'Present if `count` is not exact. At least 0: not counted. Up to 0: none.'),
+    ),
     state: optional(literal(STATES, 'Their state before the change.')),
     running: optional(count('How many of them run.')),
     of: optional(literal(OWNERS, 'What they belong to.')),

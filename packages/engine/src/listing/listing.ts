@@ -3,6 +3,7 @@ import {
   filtersOverlap,
   isOfQueue,
   type JobState,
+  jobTraitsOf,
   type Offset,
   producerIdOf,
   type RetentionPolicy,
@@ -35,7 +36,7 @@ import type { ScheduleRun } from '../state/delays/schedule-runs.js'
 import type { Schedule } from '../state/delays/schedules.js'
 import type { DeadWatcher } from '../state/groups/dead-messages.js'
 import type { FailedAttempt } from '../state/groups/failed-attempts.js'
-import { unfinishedWithin } from '../state/groups/groups.js'
+import { firstUnsettled, unfinishedWithin } from '../state/groups/groups.js'
 import { resultOffsetOf } from '../state/jobs/job.js'
 import type { QueueCharts } from '../state/jobs/queue-charts.js'
 import type { PolicyFloor } from '../state/retention/policy-floor.js'
@@ -311,10 +312,11 @@ export class Listing {
   /** Groups without consumers that have messages to dispatch, those that are furthest behind first. */
   #idleGroups(): IdleGroup[] {
     const idle: (IdleGroup & { readonly place: number })[] = []
-    for (const { name, settings, open } of this.#context.state.groups.values()) {
+    for (const group of this.#context.state.groups.values()) {
+      const { name, settings } = group
       const coordinator = this.#coordinatorOf(name)
       if (coordinator === undefined || !coordinator.isIdle) continue
-      const place = Math.min(...coordinator.positions, open.min ?? Number.POSITIVE_INFINITY)
+      const place = Math.min(...coordinator.positions, firstUnsettled(group))
       if (place < this.#context.delivery.highWatermark) idle.push({ name, filters: settings.filters, place })
     }
     return idle.sort((a, b) => a.place - b.place)
@@ -368,6 +370,15 @@ export class Listing {
     for (const [rowId, hash] of jobs.messageKeys.entries()) {
       const job = hashes.includes(hash) ? jobs.get(rowId) : undefined
       yield job && { rowId, offset: job.offset, topic: job.attributes.topic }
+    }
+  }
+
+  /** The offsets of a tenant's jobs in the wanted queues, and undefined for each other job. */
+  *offsetsOfTenant(tenant: string, isWanted: (group: string) => boolean): Generator<number | undefined> {
+    const { rows } = this.#context.state.jobs
+    for (const row of rows.rows()) {
+      const { group, topic } = rows.attributesAt(row)
+      yield jobTraitsOf(topic).tenant === tenant && isWanted(group) ? rows.stepAt(row).offset : undefined
     }
   }
 
@@ -539,6 +550,22 @@ export class Listing {
       if (job !== undefined) effect.end(jobs, job)
       yield
     }
+  }
+
+  /** Reports to `effect` that the jobs with these row ids are erased. Other work may run between its steps. */
+  eraseJobs(rowIds: ReadonlySet<number>, effect: JobEffect): Generator<void> {
+    return effect.erase(this.#context.jobs, rowIds)
+  }
+
+  /** The row id of the kept job whose message is, or was, at `offset`. */
+  rowIdAt(offset: number): number | undefined {
+    const { jobs } = this.#context.state
+    return jobs.get(jobs.rowIdAt(offset))?.rowId
+  }
+
+  /** Number of the dead messages of a group from an offset on. */
+  deadCountFrom(name: string, from: number): number {
+    return this.#context.state.groups.get(name)?.dead.countIn(from, this.#context.delivery.highWatermark) ?? 0
   }
 
   /** Number of the messages of a group that consumers have started. */

@@ -42,8 +42,10 @@ export class RemovalTally {
     hidden: { count: 0, running: 0 },
     delayed: { count: 0, running: 0 },
   }
-  /** Size of the batches that go as a whole. */
+  /** Size of the messages that go. Those of one batch have equal shares of it. */
   bytes = 0
+  /** The messages below a policy's floor that stay: they are `retained`, or their batch reaches above the floor. */
+  readonly spared: Record<'retained' | 'batched', number> = { retained: 0, batched: 0 }
   /** Unfinished messages and open jobs. A group may not exist yet, if jobs name it. */
   readonly byGroup: Map<string, Tally> = new Map()
   /** The dead messages that can no longer be redriven. */
@@ -59,7 +61,8 @@ export class RemovalTally {
   readonly #removal: Removal
   readonly #readers: readonly Group[]
   readonly #subscriptions: SubscriptionProgress[] = []
-  readonly #compacted = new CompactedMessages<Tally>()
+  /** A number stands for the bytes of a message. */
+  readonly #compacted = new CompactedMessages<Tally | number>()
 
   constructor(context: EngineContext, groups: ConsumerGroups, principal: Principal, removal: Removal) {
     const { state } = context
@@ -100,27 +103,34 @@ export class RemovalTally {
     )
     if (this.#removal.of !== 'policy') this.#addJobs(base, indexes)
     const isPinned = this.#removal.of === 'policy' && state.retained.offsetOf(topic) === base
-    if (nextOffsetOf(batch) <= this.reach.floorOf(topic) && !isPinned) {
-      if (!this.#context.isRemoved(topic, batch)) this.bytes += batch.byteLength
+    const floor = this.reach.floorOf(topic)
+    const isStored = !this.#context.isRemoved(topic, batch) && !isExpired(batch, delivery.nowMs)
+    if (nextOffsetOf(batch) <= floor && !isPinned) {
+      if (isStored) this.bytes += batch.byteLength
       return yield* this.#visit(batch, indexes, (_, tally, isRunning) => count(tally, isRunning))
     }
+    if (isStored && this.#principal.maySee(topic))
+      this.spared[isPinned ? 'retained' : 'batched'] += indexes.filter((index) => base + index < floor).length
     const policy = this.reach.compactionOf(topic)
     if (policy === undefined) return
-    const losers = new Map<number, Tally[]>()
-    // Compaction leaves a retained message, and the message of a job.
-    const loose = isPinned
-      ? []
-      : indexes.filter((index) => state.jobs.get(state.jobs.rowIdAt(base + index)) === undefined)
-    yield* this.#visit(
-      batch,
-      loose,
-      (index, tally) => void (losers.get(index)?.push(tally) ?? losers.set(index, [tally])),
-    )
+    const loose = isPinned ? [] : indexes.filter((index) => !this.#outlivesCompaction(base + index))
+    const share = isStored ? Math.floor(batch.byteLength / indexes.length) : 0
+    const losers = new Map<number, (Tally | number)[]>(loose.map((index) => [index, [share]]))
+    yield* this.#visit(batch, loose, (index, tally) => void losers.get(index)!.push(tally))
     const readable = options.inflate === undefined ? batch : readableBatch(batch, options.inflate, options.crc32)
-    for (const tallies of this.#compacted.add(readable, policy, losers, delivery.nowMs)) {
-      for (const tally of tallies) count(tally, false)
+    for (const lost of this.#compacted.add(readable, policy, losers, delivery.nowMs)) {
+      for (const each of lost)
+        if (typeof each === 'number') this.bytes += each
+        else count(each, false)
       yield
     }
+  }
+
+  /** Compaction leaves the message of a job, and one that a group has dispatched and still needs. */
+  #outlivesCompaction(offset: number): boolean {
+    const { jobs, pins } = this.#context.state
+    if (jobs.get(jobs.rowIdAt(offset)) !== undefined || pins.countIn(offset, offset + 1) > 0) return true
+    return this.#readers.some(({ open }) => open.has(offset))
   }
 
   /** Whether the messages leave their topics, and not only one group. */

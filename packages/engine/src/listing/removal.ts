@@ -13,8 +13,11 @@ export type Removal =
   /** The group `name` goes on with only these filters. It keeps the messages that it has dispatched. */
   | { readonly of: 'filters'; readonly name: string; readonly filters: readonly string[] }
   | { readonly of: 'topic'; readonly name: string }
-  /** The policy of the filter `name` changes, and `draft` has the new floors. Groups keep what they have dispatched. */
-  | { readonly of: 'policy'; readonly name: string; readonly draft: Policies }
+  /**
+   * The policy of the filter `name` removes more. `draft` has the floors with the change, and `old` those without it,
+   * which are the present ones by default. Groups keep what they have dispatched.
+   */
+  | { readonly of: 'policy'; readonly name: string; readonly draft: Policies; readonly old?: Policies }
 
 /** The part of the log that a removal reaches. */
 export interface Reach {
@@ -50,7 +53,7 @@ export function reachOf({ state, delivery }: EngineContext, removal: Removal): R
       return { ...all, filters, wants: (topic) => filters.includes(topic) }
     }
     case 'policy':
-      return reachOfPolicy(state.policies, removal.draft, removal.name, end)
+      return reachOfPolicy(removal.old ?? state.policies, removal.draft, removal.name, end)
   }
 }
 

@@ -1,6 +1,6 @@
 import type { EngineContext } from '../context/engine-context.js'
 import { GROUP_TOPIC_AWAY_MS } from '../limits.js'
-import type { Group } from '../state/groups/groups.js'
+import { firstUnsettled, type Group } from '../state/groups/groups.js'
 import { formerFilters } from '../state/groups/topic-periods.js'
 import type { AckedCursor } from './acked-floors.js'
 
@@ -9,13 +9,37 @@ import type { AckedCursor } from './acked-floors.js'
  * hold the position back. A topic that has left the group keeps its position for a while, because it may return.
  */
 export function* groupCursors(groups: Iterable<Group>, nowMs: number): Generator<AckedCursor> {
-  for (const { settings, positions, periods, open } of groups) {
-    const { min } = open
-    const unacked = min === undefined ? [] : [min]
+  for (const group of groups) {
+    const { settings, positions, periods } = group
+    const unacked = [firstUnsettled(group)]
     yield { filters: settings.filters, position: Math.min(...positions), unacked }
     for (const [filter, { span, period }] of formerFilters(periods))
       if (nowMs < period.endedAtMs + GROUP_TOPIC_AWAY_MS) yield { filters: [filter], position: span[3], unacked }
   }
+}
+
+/** What an operator is about to do to the readers of topics. */
+export interface ReaderChange {
+  /** The group that goes, or that {@link added} replaces. */
+  readonly group?: string
+  /** The sessions whose durable subscriptions go: all, or the one with the name `only`. */
+  readonly sessions?: { readonly keys: ReadonlySet<string>; readonly only: string | undefined }
+  readonly added?: Omit<AckedCursor, 'unacked'>
+}
+
+/** The committed positions of all durable subscriptions and groups, as a change would leave them. */
+export function* readerCursors(
+  { durables, groups }: EngineContext['state'],
+  nowMs: number,
+  { group, sessions, added }: ReaderChange = {},
+): Generator<AckedCursor> {
+  for (const each of durables.values())
+    if (!sessions?.keys.has(each.clientId) || each.name !== (sessions.only ?? each.name)) yield each
+  yield* groupCursors(
+    [...groups.values()].filter(({ name }) => name !== group),
+    nowMs,
+  )
+  if (added !== undefined) yield { ...added, unacked: [] }
 }
 
 /** The positions that subscriptions and groups may have when their pending records have committed. */

@@ -33,8 +33,8 @@ import {
   raise,
 } from '../state/retention/policy-floor.js'
 import { type PolicyRecord, toFields } from '../state/retention/policy-records.js'
-import { type AckedCursor, ackedFloor, type LowestCursors, lowestCursors } from './acked-floors.js'
-import { groupCursors, pendingCursors } from './reader-cursors.js'
+import { ackedFloor, type LowestCursors, lowestCursors } from './acked-floors.js'
+import { pendingCursors, type ReaderChange, readerCursors } from './reader-cursors.js'
 import { TransientRetention } from './transient-retention.js'
 
 /** A floor computed by a survey of the log. */
@@ -268,10 +268,21 @@ export class Retention {
    * @throws GomqError  as {@link put}
    */
   draft(filter: string, policy: RetentionPolicy | undefined): Policies {
-    const { state, queue } = this.#context
     const records: PolicyRecord[] = policy
       ? this.#putting(policy)
       : [{ kind: 'removePolicy', filter }, ...this.#formerFloor(filter, this.#filtersToBe())]
+    return this.#copyWith(records)
+  }
+
+  /** A copy of the policies, with the floors that the next survey would give them after a change of the readers. */
+  draftFor(change: ReaderChange, wanted: readonly WantedFloor[], nowMs: number): Policies {
+    const draft = this.#copyWith([])
+    this.raiseDraft(draft, wanted, nowMs, change)
+    return draft
+  }
+
+  #copyWith(records: readonly PolicyRecord[]): Policies {
+    const { state, queue } = this.#context
     const draft = new Policies()
     for (const entry of state.policies.entries()) draft.restore(entry)
     for (const [i, record] of records.entries()) draft.apply(record, queue.logEndOffset + i)
@@ -279,11 +290,11 @@ export class Retention {
   }
 
   /** Raises the floors of a {@link draft} as far as {@link handleSurvey} would, if no reader moves on. */
-  raiseDraft(draft: Policies, wanted: readonly WantedFloor[], nowMs: number): void {
+  raiseDraft(draft: Policies, wanted: readonly WantedFloor[], nowMs: number, change?: ReaderChange): void {
     const risen = new Map<string, PolicyFloor>()
     const raiseFloor = this.#raising(risen, draft)
     for (const { filter, before } of wanted) raiseFloor(filter, before)
-    const cursors = this.#cursors([], nowMs)
+    const cursors = lowestCursors(readerCursors(this.#context.state, nowMs, change))
     for (const [filter, floor] of this.#ackedFloors(draft, cursors, cursors, wanted))
       raiseFloor(filter, lowestOf(floor), floor)
     draft.apply(tickOf(risen), Number.MAX_SAFE_INTEGER)
@@ -389,13 +400,8 @@ export class Retention {
     const pending = pendingCursors(this.#context)
     this.#keepCursors(nowMs)
     const lastCursors = this.#lastCursors
-    this.#lastCursors = this.#cursors(pending, nowMs)
+    this.#lastCursors = lowestCursors(all(readerCursors(this.#context.state, nowMs), pending))
     return this.#ackedFloors(policies, this.#lastCursors, lastCursors, wanted)
-  }
-
-  #cursors(pending: readonly AckedCursor[], nowMs: number): LowestCursors {
-    const { state } = this.#context
-    return lowestCursors(all(state.durables.values(), groupCursors(state.groups.values(), nowMs), pending))
   }
 
   #ackedFloors(

@@ -46,6 +46,22 @@ describe('a policy that removes what is acknowledged', () => {
     expect(floorOf(bench)).toBeGreaterThan(c!.offset)
   })
 
+  test('keeps the messages that a consumer has given back, until the next one has finished them', () => {
+    const bench = queue()
+    const [a, b, c] = bench.takeHanded(1)
+    bench.settle(1, [a!])
+    expect(floorOf(bench)).toBe(b!.offset)
+    bench.sendLeave(1)
+    bench.pass(1_000)
+    expect(floorOf(bench)).toBe(b!.offset)
+    bench.join(2, 'g')
+    const again = bench.takeHanded(2)
+    bench.pass(1_000)
+    expect(floorOf(bench)).toBe(b!.offset)
+    bench.settle(2, again)
+    expect(floorOf(bench)).toBeGreaterThan(c!.offset)
+  })
+
   test('keeps a message that waits for a retry or is dead, but not those after it', () => {
     const bench = queue()
     const [a, b, c] = bench.takeHanded(1)

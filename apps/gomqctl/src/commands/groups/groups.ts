@@ -73,11 +73,12 @@ active (in a pipe: open), paused, or full: too many messages are unfinished to d
     operation: 'deleteGroup',
     previews: 'and asks',
     aliases: ['rm', 'remove'],
-    description: 'remove a group that has no consumers; its messages stay in their topics',
+    description: 'remove a group that has no consumers',
     help: `
 Example:
   gomqctl groups delete billing
 
+Its messages stay in their topics, unless a policy has kept them only for this group.
 Exits with 75 if it has consumers, and with 65 if there is no such group.
 `,
     action: (run, name: string) =>
@@ -87,7 +88,7 @@ Exits with 75 if it has consumers, and with 65 if there is no such group.
         { name },
         {
           confirmation: `Remove ${placeText(name)}?`,
-          done: () => `the group ${name} is removed; its messages stay in their topics`,
+          done: () => `the group ${name} is removed`,
         },
       ),
   })
@@ -229,7 +230,7 @@ Examples:
   gomqctl groups purge billing
 
 Dead letters stay, and so do delayed messages that are not jobs. The messages stay in their
-topics for other readers, and a seek brings back those that retention still keeps.
+topics unless a policy has kept them only for this group, and a seek brings them back.
 `,
     action: purgeGroup,
   })

@@ -39,6 +39,7 @@ Examples:
   gomqctl topics erase orders/eu 812 815                       two messages, by offset
   gomqctl topics erase --queue emails --key customer-7         jobs, with their results
   gomqctl topics erase --queue emails 5f0c9e2b7a41d38c6e90b1a4  one job, by its id
+  gomqctl topics erase '#' --tenant acme                       a tenant's jobs in all queues
 
 Consumers stop getting the messages at once. The command ends when the files of all brokers
 and the archive no longer have them, and fails if it could not reach one of these.
@@ -49,7 +50,7 @@ A terminal shows its progress. If interrupted, the erasure continues: see 'gomqc
       run,
       topics: string | undefined,
       given: number[] | undefined,
-      { queue, key }: { queue?: string; key?: string },
+      { queue, key, tenant }: { queue?: string; key?: string; tenant?: string },
     ) => {
       const { globals, reporter } = run
       // With a queue there is no filter, so the first argument names a job.
@@ -59,15 +60,17 @@ A terminal shows its progress. If interrupted, the erasure continues: see 'gomqc
       const filter = queue === undefined ? topics! : groupOfQueue(queue)
       const first = isOfJob ? [(await withOffsets(parseOffsetOrJob(topics), () => globals)) as number] : []
       const offsets = isOfJob || given?.length ? [...first, ...(given ?? [])] : undefined
-      if ((offsets === undefined) === (key === undefined))
-        throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by --key')
+      if ([offsets, key, tenant].filter((each) => each !== undefined).length !== 1)
+        throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets, by --key or by --tenant')
       let stop: (() => void) | undefined
       await makeChange(
         run,
         'eraseMessages',
-        { filter, offsets, key },
+        { filter, offsets, key, tenant },
         {
-          confirmation: key !== undefined && `Erase the messages with the key ${key}?`,
+          confirmation:
+            offsets === undefined &&
+            (key === undefined ? `Erase the jobs of the tenant ${tenant}?` : `Erase the messages with the key ${key}?`),
           onBegin: () => {
             if (process.stderr.isTTY) stop = followErasure(globals, filter, (text) => reporter.report(text))
           },
@@ -83,6 +86,7 @@ A terminal shows its progress. If interrupted, the erasure continues: see 'gomqc
     .argument('[offsets...]', 'the offsets of the messages, or the ids of jobs', parseEach(parseOffsetOrJob))
     .option('--queue <name>', 'instead of a filter: the jobs of this queue', parseQueueName)
     .option('--key <key>', 'erase all messages with this key; bytes in base64')
+    .option('--tenant <name>', 'erase the jobs of this tenant that the queues keep')
 
   addAdminCommand(topics, 'erasures', {
     operation: 'listErasures',

@@ -48,10 +48,13 @@ export class CompactedMessages<Loser> {
       const key = compactionKeyOf(rules, topic, record.key)
       if (key === null || (isExpired(batch, nowMs) && record.value.byteLength > 0)) continue
       const name = `${topic}\0${orderNameOf({}, topic, key)}`
-      yield this.#take(name)
+      const replaced = this.#take(name)
+      yield replaced
       const losers = losersAt.get(index)
       if (losers === undefined) continue
-      if (isOld && record.value.byteLength === 0) yield losers
+      // The time of a tombstone counts from the removal of the value before it.
+      const isRipe = replaced.length === 0 ? isOld : rules.tombstoneMs === 0
+      if (isRipe && record.value.byteLength === 0) yield losers
       else this.#keep(name, losers)
     }
   }

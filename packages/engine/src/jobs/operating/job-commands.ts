@@ -390,9 +390,12 @@ export class JobCommands {
         return `a job cannot be removed while a worker has it; ${state === 'inWork' ? ADVICE.inWork : 'wait until its handler has stopped'}`
       const isNeeded =
         isJobEnd(state) && this.#parts.parents.isHeld(rowId, facts.ending) && !this.#leavesFlow(job, facts)
-      if (isNeeded && facts.isNamed && state !== 'done' && this.#parts.parents.hasFailingParent(rowId))
+      if (!isNeeded) return undefined
+      if (state !== 'done' && this.#parts.parents.hasFailingParent(rowId))
         return 'its parent fails when its other children have ended; retry this job before that, or remove it afterwards'
-      return isNeeded ? 'a parent still needs the end of this job; remove that one first' : undefined
+      return this.#leavesFlow(job, { ...facts, isNamed: true })
+        ? 'its parent would go on without it; retry this job, or remove it alone, by its id or on its page'
+        : 'a parent still needs the end of this job; wait until that one is done, or remove it first'
     }
     const rule =
       action === 'retry' ? 'only a dead job can be retried' : 'only a delayed or retrying job can be run at once'

@@ -8,7 +8,7 @@ import type { JobRow } from '../../state/jobs/job-transition.js'
 /** What a change does to the jobs of one group in one state. */
 export interface JobConsequence {
   /** `stopped`: a parent waits for a child that will not finish. `kept`: it was selected, and is left alone. */
-  readonly fate: 'removed' | 'cancelled' | 'queued' | 'failed' | 'stopped' | 'kept'
+  readonly fate: 'removed' | 'erased' | 'cancelled' | 'queued' | 'failed' | 'stopped' | 'kept'
   /** Null: the user may not see the jobs. */
   readonly group: string | null
   readonly state?: JobState | undefined
@@ -20,6 +20,7 @@ const PARENT_FATES = {
   queued: { fate: 'queued', reason: 'no child is left to wait for' },
   failed: { fate: 'failed', reason: 'a child will not finish' },
   stopped: { fate: 'stopped', reason: 'a child will not finish' },
+  doomed: { fate: 'failed', reason: 'a child is erased, so it cannot run when it is dequeued' },
   failing: { fate: 'stopped', reason: 'it fails when its other children have finished' },
 } as const
 
@@ -49,6 +50,7 @@ export class JobEffect {
   readonly #chosen = new Set<number>()
   /** The children whose end has reached their parents. */
   readonly #ended = new Set<number>()
+  #erased: ReadonlySet<number> = new Set()
 
   /** @param earlier  the effect of the steps before a restart */
   constructor(principal: Principal, isDry: boolean, earlier: readonly JobConsequence[] = []) {
@@ -75,6 +77,35 @@ export class JobEffect {
   }
 
   /**
+   * Counts the jobs of an erasure, and follows them to their ancestors. A parent that fails with its children does so
+   * even if the erased child was done. Any other goes on without that child. Other work may run between the steps.
+   */
+  *erase(jobs: JobTable, rowIds: ReadonlySet<number>): Generator<void> {
+    this.#erased = rowIds
+    for (const rowId of rowIds) {
+      const job = jobs.get(rowId)
+      if (job === undefined) continue
+      this.count(job, 'erased')
+      for (const parent of jobs.parents.parentsOf(rowId)) this.#doom(jobs, parent, rowId)
+      this.end(jobs, job, true)
+      yield
+    }
+  }
+
+  #doom(jobs: JobTable, rowId: number, child: number): void {
+    const job = jobs.get(rowId)
+    if (job?.wait?.onChildFailure !== 'fail' || !isOpen(job) || job.state === 'inWork') return
+    const parent = this.#parentAt(jobs, rowId)
+    if (parent === undefined)
+      this.#parents.set(rowId, { job, awaited: new Set(), moving: new Set(), willFail: true, fate: 'doomed' })
+    else if (job.state === 'blocked' && parent.fate !== 'failed') {
+      parent.awaited.add(child)
+      parent.willFail = true
+      parent.fate = 'failing'
+    }
+  }
+
+  /**
    * Follows the end of a job to its ancestors. Must be called before the table of jobs changes.
    * @param isForgotten  whether its parents go on without it. Otherwise it stays, as a cancelled or ended child
    */
@@ -97,8 +128,9 @@ export class JobEffect {
     }
   }
 
-  /** Undefined: the job waits for no child. */
+  /** Undefined: the job waits for no child, or is erased. */
   #parentAt(jobs: JobTable, rowId: number): Parent | undefined {
+    if (this.#erased.has(rowId)) return undefined
     const known = this.#parents.get(rowId)
     const job = known?.job ?? jobs.get(rowId)
     if (known !== undefined || job?.state !== 'blocked') return known

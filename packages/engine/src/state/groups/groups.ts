@@ -88,6 +88,11 @@ export function unfinished({ open, waiting }: Group): number {
   return countOf(open.toArray()) + waiting.size
 }
 
+/** The first message that was dispatched, and has neither ended nor failed. Infinity: there is none. */
+export function firstUnsettled({ open, waiting, reasons }: Group): number {
+  return Math.min(open.min ?? Number.POSITIVE_INFINITY, reasons.firstUnfailed(waiting))
+}
+
 /** The memory for the labels of a group, and its topics, which its history and the leader's index repeat. */
 export function extraBytesOfGroup(settings: GroupSettings | undefined): number {
   if (settings === undefined) return 0

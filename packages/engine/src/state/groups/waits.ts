@@ -129,10 +129,13 @@ export function waitFrom(packed: number, code: number): Wait {
 export class WaitReasons {
   /** Apart from the others, so that they can be counted. */
   readonly #leases = new OffsetNumbers()
+  /** Apart, so that the first is found without a search. */
+  readonly #returned = new OffsetNumbers()
   readonly #others = new OffsetNumbers()
+  readonly #all = [this.#leases, this.#returned, this.#others]
 
   get size(): number {
-    return this.#leases.size + this.#others.size
+    return this.#leases.size + this.#returned.size + this.#others.size
   }
 
   get leaseCount(): number {
@@ -140,28 +143,37 @@ export class WaitReasons {
   }
 
   get(offset: number): number | undefined {
-    return this.#others.get(offset) ?? this.#leases.get(offset)
+    return this.#others.get(offset) ?? this.#leases.get(offset) ?? this.#returned.get(offset)
+  }
+
+  /** The first message that was only returned, or is leased for its first attempt. Infinity: there is none. */
+  firstUnfailed(waiting: OffsetNumbers): number {
+    const [[returned] = [Number.POSITIVE_INFINITY]] = this.#returned.ascendingFrom(0)
+    for (const [offset, code] of this.#leases.ascendingFrom(0)) {
+      if (offset > returned) break
+      const { reason, failures } = waitFrom(waiting.get(offset)!, code)
+      if (failures === Number(reason === 'running')) return offset
+    }
+    return returned
   }
 
   /** Ignores the code of a reason that this version does not know. */
   add(offset: number, code: number): void {
     const reason = REASONS[(code % CODES) >> 1]
     if (reason === undefined) return
-    const [own, other] = isLease(reason) ? [this.#leases, this.#others] : [this.#others, this.#leases]
-    other.delete(offset)
+    const own = isLease(reason) ? this.#leases : reason === 'returned' ? this.#returned : this.#others
+    for (const other of this.#all) if (other !== own) other.delete(offset)
     own.set(offset, code)
   }
 
   /** Removes the codes of the messages in [from, to). */
   remove(from: number, to: number): void {
-    dropOffsets(this.#leases, from, to)
-    dropOffsets(this.#others, from, to)
+    for (const codes of this.#all) dropOffsets(codes, from, to)
   }
 
   /** Reads the state while it is iterated. */
   *[Symbol.iterator](): Generator<[offset: number, code: number]> {
-    yield* this.#leases
-    yield* this.#others
+    for (const codes of this.#all) yield* codes
   }
 }
 

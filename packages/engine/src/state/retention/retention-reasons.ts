@@ -2,6 +2,7 @@ import { DELAYED_PREFIX, isOfQueue, laneOf, queueTopics, RESULTS_PREFIX, type Re
 import { offsetsOf } from '../../collections/flat-ranges.js'
 import { TopicTrie } from '../../collections/topic-trie.js'
 import type { CommittedState } from '../committed-state.js'
+import { firstUnsettled } from '../groups/groups.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { partsOfSessionKey } from '../sessions/session-key.js'
 
@@ -54,13 +55,13 @@ const OF_DELAYED: TopicKeeping = {
   keeper: DELAYED,
   slowest: undefined,
 }
-const OF_RESULTS: TopicKeeping = { ...OF_DELAYED, floor: 0, keeper: { kind: 'results' } }
+const OF_RESULTS: TopicKeeping = { ...OF_DELAYED, keeper: { kind: 'results' } }
 
 /** All groups and durable subscriptions. Reads the state while it is iterated. */
 export function* readersOf({ groups, durables }: CommittedState): Generator<Reader> {
-  for (const { name, settings, positions, open } of groups.values()) {
-    const position = Math.min(...positions, open.min ?? Number.POSITIVE_INFINITY)
-    yield { kind: 'group', name, filters: settings.filters, position }
+  for (const group of groups.values()) {
+    const position = Math.min(...group.positions, firstUnsettled(group))
+    yield { kind: 'group', name: group.name, filters: group.settings.filters, position }
   }
   for (const { clientId, name, filters, position, unacked } of durables.values()) {
     const owner = partsOfSessionKey(clientId)
@@ -146,12 +147,21 @@ export class RetentionReasons {
     if (to > floor) return [slowest !== undefined && slowest.position < to ? slowest : keeper, left]
     if (to <= deletedBefore) return [REMOVED, 0]
     if (from <= retainedOffset && retainedOffset < to) return [RETAINED, 1]
+    if (keeper.kind === 'results') return this.#resultsIn(from, to, keeper)
     const delayed = keeper === DELAYED ? this.#state.delays.countIn(from, to) : 0
     if (delayed > 0) return [DELAYED, delayed]
     if (keeper.kind !== 'group')
       return this.#failedIn(from, to) ?? this.#heldIn(from, to) ?? this.#jobsIn(from, to) ?? [REMOVED, 0]
     const kept = this.#jobsIn(from, to) ?? this.#failedIn(from, to) ?? this.#heldIn(from, to)
     return kept === undefined ? [REMOVED, 0] : [keeper, kept[1]]
+  }
+
+  /** Results, output and updated payloads stay as long as their job. */
+  #resultsIn(from: number, to: number, keeper: Keeper): Kept {
+    const { jobs } = this.#state
+    let count = jobs.resultsIn(from, to)
+    for (let offset = from; offset < to; offset++) if (jobs.outputs.pinned.has(offset)) count++
+    return count === 0 ? [REMOVED, 0] : [keeper, count]
   }
 
   #failedIn(from: number, to: number): Kept | undefined {

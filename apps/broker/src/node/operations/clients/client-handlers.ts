@@ -5,7 +5,7 @@ import type { Handlers } from '../handler.js'
 import { LagCounter, placeOf } from '../lag-counter.js'
 import { answerPage, byCodeUnit, onlyIf, orderOf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
-import { ackedRemovals } from '../plans/acked-removals.js'
+import { countAckedRemovals } from '../plans/acked-removals.js'
 import { carryOut } from '../plans/effect.js'
 import type { Requester } from '../requester.js'
 import { clientMatcher } from './client-filter.js'
@@ -79,7 +79,7 @@ export async function countUnread(
       lags,
     )) {
       if (name !== (only ?? name)) continue
-      if (lag + unacked > 0) released.push(...filters)
+      released.push(...filters)
       const bound = isLagExact ? {} : ({ bound: 'up to' } as const)
       effect.push({
         fate: 'skipped',
@@ -92,7 +92,10 @@ export async function countUnread(
       })
     }
   }
-  return [...effect, ...ackedRemovals(broker, requester, released)]
+  return [
+    ...effect,
+    ...(await countAckedRemovals(broker, requester, released, { sessions: { keys: new Set(keys), only } })),
+  ]
 }
 
 /**

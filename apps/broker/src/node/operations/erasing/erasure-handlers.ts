@@ -1,10 +1,11 @@
-import type { Consequence } from '@gomq/api'
 import { GomqError, queueOf, shown } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
-import { ofGroup, withEffect } from '../plans/effect.js'
+import { withEffect } from '../plans/effect.js'
+import { erasureEffect } from './erasure-count.js'
 import { ErasureRuns, namedOf } from './erasure-runs.js'
 import { scrubStatus } from './scrub-status.js'
+import { jobsOfTenant } from './tenant-jobs.js'
 
 /** The operations that erase messages, and that get them out of the files. */
 export function erasureHandlers(
@@ -12,10 +13,13 @@ export function erasureHandlers(
   runs: ErasureRuns = new ErasureRuns(broker),
 ): Pick<Handlers, 'eraseMessages' | 'listErasures' | 'startScrub' | 'getScrub'> {
   return {
-    eraseMessages: async ({ dryRun, ...query }, { requester, memory }) => {
-      requester.manages(query.filter)
-      if ((query.offsets === undefined) === (query.key === undefined))
-        throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by a key')
+    eraseMessages: async ({ dryRun, tenant, ...named }, { requester, memory }) => {
+      requester.manages(named.filter)
+      if ([named.offsets, named.key, tenant].filter((each) => each !== undefined).length !== 1)
+        throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets, by a key or by a tenant')
+      const { offsets, left = [] } =
+        tenant === undefined ? { offsets: named.offsets } : await jobsOfTenant(broker, named.filter, tenant)
+      const query = { ...named, offsets }
       const queue = queueOf(query.filter)
       if (queue !== undefined && broker.listing.settingsOf(query.filter) === undefined) {
         // The jobs of a deleted queue may still be in the files or in the archive.
@@ -26,24 +30,16 @@ export function erasureHandlers(
             `no queue has the name ${shown(queue)}, so nothing is erased; 'gomqctl queues' lists them`,
           )
       }
-      const erased = ({ messages, copies }: { messages: number; copies: number }): Consequence[] => [
-        {
-          fate: 'erased',
-          noun: 'message',
-          count: messages,
-          ...(queue ? ofGroup(query.filter) : { of: 'topic', owner: query.filter }),
-        },
-        { fate: 'erased', noun: 'copy', count: copies },
-      ]
       if (dryRun) {
-        const { problems, result, isArchiveAway } = await runs.preview(query, requester)
+        const { problems, result, listed, isArchiveAway } = await runs.preview(query, requester)
         const code = isArchiveAway ? 'UNAVAILABLE' : 'ERASURE_INCOMPLETE'
         if (problems.length > 0)
           throw unreachedError(code, 'nothing is changed', namedOf(problems), 'there may be more to erase')
-        return withEffect(result, erased(result), true)
+        return withEffect(result, [...erasureEffect(query.filter, result, listed), ...left], true)
       }
-      const { stage, unreached, messages, copies, missing } = await runs.erase(query, requester, memory)
-      if (stage === 'done') return withEffect({ messages, copies, missing }, erased({ messages, copies }))
+      const { id, stage, unreached, messages, copies, missing } = await runs.erase(query, requester, memory)
+      const effect = erasureEffect(query.filter, { messages, copies }, runs.listedBy(id))
+      if (stage === 'done') return withEffect({ messages, copies, missing }, [...effect, ...left])
       if (stage === 'incomplete')
         throw unreachedError(
           'ERASURE_INCOMPLETE',

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto'
-import type { Erasure, ErasureQuery } from '@gomq/api'
+import type { Consequence, Erasure, ErasureQuery } from '@gomq/api'
 import { hashOfMessageKey, type StoredErasure } from '@gomq/engine'
 import { commonFilter, errorMessage, GomqError } from '@gomq/protocol'
 import { clearInterval, setInterval } from '@gomq/protocol/node'
@@ -65,6 +65,12 @@ export class ErasureRuns {
     return this.#broker.storedErasures.map(described).sort((a, b) => b.askedAt - a.askedAt)
   }
 
+  /** See {@link ErasureProgress.listed}. */
+  listedBy(id: string): readonly Consequence[] | undefined {
+    const stored = this.#broker.storedErasures.find((each) => each.id === id)
+    return stored && detailsOf(stored).progress.listed
+  }
+
   /** Finds what an erasure would take, and changes nothing. */
   async preview(query: ErasureQuery, requester: Requester): Promise<ErasureSearch> {
     const search = new ErasureSearch(this.#broker, wantedBy(query, requester))
@@ -81,8 +87,11 @@ export class ErasureRuns {
   async erase(query: ErasureQuery, requester: Requester, memory: RequestMemory | undefined): Promise<Erasure> {
     const all = this.#broker.storedErasures
     const started = all.find(({ id }) => id === memory?.progress)
-    if (started !== undefined)
-      return this.#mayGoOn(started) ? this.#resume(started, wantedBy(query, requester)) : described(started)
+    if (started !== undefined) {
+      // A tenant has other jobs by now.
+      const wanted = wantedBy({ ...query, offsets: detailsOf(started).offsets }, requester)
+      return this.#mayGoOn(started) ? this.#resume(started, wanted) : described(started)
+    }
     if (all.filter(({ isOpen }) => isOpen).length >= OPEN_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',
@@ -256,6 +265,7 @@ export function namedOf(places: readonly string[]): string[] {
 function wantedBy({ filter, offsets, key }: ErasureQuery, requester: Requester): Wanted {
   const isKey = key === undefined ? undefined : (other: string) => other === key
   return {
+    requester,
     filter,
     offsets,
     isKey,

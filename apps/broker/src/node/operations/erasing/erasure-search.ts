@@ -1,4 +1,4 @@
-import type { ErasureResult } from '@gomq/api'
+import type { Consequence, ErasureResult } from '@gomq/api'
 import { DEAD_LETTER_HEADERS, endOfWaitIn, jobsInSnapshot, resultsIn } from '@gomq/engine'
 import {
   BATCH_RECORDS_MAX,
@@ -29,6 +29,7 @@ import { delayOutcomeOf } from '../messages/delay-outcome.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { ErasureClues } from './erasure-clues.js'
+import { ErasureCount } from './erasure-count.js'
 import { HistoryReader, messagesOf, type StoredMessage } from './history-reader.js'
 import { StrayResults } from './stray-results.js'
 import { UnknownKeys } from './unknown-keys.js'
@@ -58,6 +59,8 @@ export interface ErasureProgress extends ErasureResult {
   readonly atMs: number
   /** The delayed messages at the given offsets. One may become due before its erasure has committed. */
   readonly delayed: readonly DelayedMessage[]
+  /** See {@link ErasureCount.listed}. Releases before 0.14.0 do not store it. */
+  readonly listed?: readonly Consequence[]
 }
 
 /**
@@ -72,6 +75,7 @@ export class ErasureSearch {
   readonly #work = new LongWork()
   readonly #seen = new Set<number>()
   #found: Found[] = []
+  readonly #count: ErasureCount
   #copies = 0
   #missing: number[] = []
   /** The delayed messages at the given offsets, each with its batch. */
@@ -114,6 +118,7 @@ export class ErasureSearch {
     this.#clues = new ErasureClues(`${this.#progress.end} ${this.#progress.atMs}`, clues)
     this.#broker = broker
     this.#query = query
+    this.#count = new ErasureCount(broker)
     this.#policies = new PolicyTable(broker.retentionRules().rules.map(({ policy }) => policy))
     this.#reader = new HistoryReader(broker, this.#work)
     this.#unknown = query.isKey && new UnknownKeys(broker, query, this.#work)
@@ -146,6 +151,11 @@ export class ErasureSearch {
     }
   }
 
+  /** See {@link ErasureCount.listed}. It is known after {@link begin}. */
+  get listed(): readonly Consequence[] | undefined {
+    return this.#progress.listed
+  }
+
   /** Counts messages as erased. Must be called once for each step. */
   progressAfter(step: readonly Found[]): ErasureProgress {
     const { messages, copies } = this.#progress
@@ -168,6 +178,9 @@ export class ErasureSearch {
     await this.#findCopies()
     await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
     if (this.#broker.archive === undefined) await this.#findRemains()
+    const { requester, filter } = this.#query
+    if (this.#earlier === undefined && requester !== undefined)
+      this.#progress = { ...this.#progress, listed: await this.#count.listed(requester, filter, this.#work) }
   }
 
   /** Finds the messages that have left the disk, and their copies. Call it after {@link begin}. */
@@ -276,16 +289,14 @@ export class ErasureSearch {
   }
 
   async #addAsked(batch: Uint8Array, offset: Offset): Promise<void> {
-    this.#add(batch, offset, false)
+    const message = isOwn(batch) ? messagesOf(batch).find((one) => one.offset === offset) : undefined
+    this.#add(batch, offset, false, message?.record)
     this.#noteKey(batch, offset)
     if (isDelayed(batch)) this.#delayed.set(offset, batch)
     if (isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
       await this.#findReleased(batch, offset)
-    if (isDelayed(batch) || !isOwn(batch)) return
-    const topic = delayedTopicOf(topicOf(batch))
-    const message = messagesOf(batch).find((one) => one.offset === offset)
-    if (message === undefined) return
-    this.#clues.addReleased(topic, message)
+    if (isDelayed(batch) || message === undefined) return
+    this.#clues.addReleased(delayedTopicOf(topicOf(batch)), message)
     this.#noteJobKey(batch, message.record)
   }
 
@@ -307,7 +318,7 @@ export class ErasureSearch {
         if (!this.#hasKey(record)) continue
         this.#noteJobKey(batch, record)
         if (isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
-        this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
+        this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined, record)
       }
     })
   }
@@ -538,7 +549,7 @@ export class ErasureSearch {
         if (isNamed && !isLate) this.#noteJobKey(batch, record)
         if (isNamed && !isLate && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
         if (isNamed && !isLate)
-          this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
+          this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined, record)
         else if (isNamed && isOwn(batch) && this.#wasDelayed(publishedAtMs)) this.#add(batch, offset, true)
         else if (hasLetters && this.#isLetter(record, isLate)) this.#add(batch, offset, true)
         if (hasLetters) this.#noteLetter(offset, record)
@@ -579,16 +590,18 @@ export class ErasureSearch {
     return (isMeant || this.#asked.has(Number(offset))) && covers(this.#query.filter, topic)
   }
 
-  #add(batch: Uint8Array | undefined, offset: Offset, isCopy: boolean): void {
+  #add(batch: Uint8Array | undefined, offset: Offset, isKnownCopy: boolean, record?: DecodedRecord): void {
     if (this.#seen.has(offset) || this.#broker.isErased(offset)) return
     if (this.#seen.size === ERASED_AT_ONCE_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',
         `more than ${ERASED_AT_ONCE_MAX} messages would be erased, the limit; use a narrower filter, or delete the topic`,
       )
+    const isCopy = isKnownCopy || !this.#count.add(offset, batch, record)
     this.#seen.add(offset)
     this.#found.push({ offset, topic: batch === undefined ? '' : topicOf(batch), isCopy })
     if (isCopy) this.#copies++
+    if (isKnownCopy && batch === undefined) this.#count.addRecord()
   }
 }
 

@@ -1,7 +1,10 @@
 import { filtersOverlap, isOfQueue, laneOf, selectsStored } from '@gomq/protocol'
+import type { Requester } from '../requester.js'
 
 /** The messages to erase. */
 export interface Wanted {
+  /** Missing if the broker goes on with an erasure by itself. */
+  readonly requester?: Requester
   readonly filter: string
   readonly offsets: readonly number[] | undefined
   /** Gets a key as text, or its bytes in base64. Undefined: the messages are named by offset. */

@@ -13,8 +13,7 @@ import { LagCounter } from '../lag-counter.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import { carryOut, withEffect } from '../plans/effect.js'
-import { countDeletion, countNewSettings, deliveryOf } from '../plans/group-plans.js'
-import { countRemoval } from '../plans/removal-count.js'
+import { countDeletion, countNewSettings, countSeek } from '../plans/group-plans.js'
 import type { Requester } from '../requester.js'
 import { earlierEffectOf, storedAnswer, storedChange } from '../stored-change.js'
 import { changeGroupOnce } from './group-change.js'
@@ -115,16 +114,11 @@ export function groupHandlers(
       const position = await offsetOf(broker, to)
       if (to !== 'new') await checkSeekLosesNothing(broker, name, position)
       await jobsReviewed(broker)
-      const places = groupViewOf(broker, name).places.map((place) => ({ ...place, position }))
+      const view = groupViewOf(broker, name)
+      const places = view.places.map((place) => ({ ...place, position }))
       const backlog = await new LagCounter(broker).backlogOf(places, Math.max(0, broker.highWatermark - position))
-      const { isBack } = await broker.command(({ groups }) => groups.planSeek(name, position))
-      const { effect } = await countRemoval(
-        broker,
-        requester,
-        { of: 'group', name, before: position, isBack },
-        'skipped',
-      )
-      const answer = withEffect({ name, position, ...backlog }, [...effect, deliveryOf(name, backlog)], dryRun)
+      const effect = await countSeek(broker, requester, view, position, backlog)
+      const answer = withEffect({ name, position, ...backlog }, effect, dryRun)
       if (dryRun) return answer
       let movedTo = position
       const outcome = await storedChange(

@@ -29,8 +29,13 @@ export function withEffect<Answer extends object>(
   isDry?: boolean,
 ): Answer & WithEffect
 export function withEffect(answer: object, all: readonly Consequence[], isDry?: boolean): WithEffect {
-  const effect = summed(all.filter(({ count, bound }) => count > 0 || bound === 'at least'))
+  const effect = summed(all.filter(({ count, bound }) => count > 0 || bound !== undefined))
   return { ...answer, ...(isDry ? { effect, dryRun: true } : effect.length > 0 && { effect }) }
+}
+
+/** Says why a change does nothing, where its user expects this fate for some messages. */
+export function nothing(fate: Consequence['fate'], reason: string): Consequence {
+  return { fate, noun: 'message', count: 0, bound: 'up to', reason }
 }
 
 /** The fields of a consequence that name a group or a queue. @param group  null: the user may not see it */

@@ -4,21 +4,52 @@ import { type GroupView, JobEffect } from '@gomq/engine'
 import { type GroupSettings, isJobEnd, isOfQueue, JOB_STATES, type Offset, queueOf, topicMatches } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { groupBacklog } from '../groups/group-json.js'
-import { firstStoredOf } from '../groups/group-start.js'
 import { countsOf, openCountOf } from '../jobs/queue-handlers.js'
 import { LagCounter } from '../lag-counter.js'
 import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
-import { ackedRemovals } from './acked-removals.js'
-import { jobConsequences, NAMED_MAX, ofGroup } from './effect.js'
+import { countAckedRemovals } from './acked-removals.js'
+import { jobConsequences, NAMED_MAX, nothing, ofGroup } from './effect.js'
 import { countRemoval } from './removal-count.js'
 
+type PurgeCount = Required<Omit<PurgeResult, 'name' | 'dryRun'>>
+
 /** What a purge of a group takes. */
-export async function countPurge(
+export async function countPurge(broker: Broker, requester: Requester, view: GroupView): Promise<PurgeCount> {
+  const { effect, ...counts } = await countUnfinished(broker, requester, view)
+  return { ...counts, effect: [...effect, ...(await countReleased(broker, requester, view, broker.highWatermark))] }
+}
+
+/** What a seek skips and delivers. @param backlog  what the group has to read from `position` on */
+export async function countSeek(
   broker: Broker,
   requester: Requester,
   view: GroupView,
-): Promise<Required<Omit<PurgeResult, 'name' | 'dryRun'>>> {
+  position: Offset,
+  backlog: Backlog,
+): Promise<Consequence[]> {
+  const { name } = view
+  const { isBack } = await broker.command(({ groups }) => groups.planSeek(name, position))
+  const { effect } = await countRemoval(broker, requester, { of: 'group', name, before: position, isBack }, 'skipped')
+  const dead = broker.listing.deadCountFrom(name, position)
+  return [
+    ...effect,
+    ...(isBack ? [] : await countReleased(broker, requester, view, position)),
+    { fate: 'removed', noun: 'dead letter', count: dead, ...ofGroup(name), reason: 'their messages start over' },
+    isBack && backlog.lag === 0
+      ? nothing('delivered', 'the messages of its topics from there on have been removed, or there were none')
+      : deliveryOf(name, backlog),
+  ]
+}
+
+/** What policies remove once a group has moved forward. @param position  undefined: the group is deleted */
+async function countReleased(broker: Broker, requester: Requester, { name, settings }: GroupView, position?: number) {
+  const { filters } = settings
+  const change = { group: name, ...(position !== undefined && { added: { filters, position } }) }
+  return isOfQueue(name) ? [] : await countAckedRemovals(broker, requester, filters, change)
+}
+
+async function countUnfinished(broker: Broker, requester: Requester, view: GroupView): Promise<PurgeCount> {
   const { name: group } = view
   const queue = queueOf(group) ?? null
   const result = (count: number, running: number, isExact: boolean, effect: readonly Consequence[]) => ({
@@ -47,9 +78,13 @@ export async function countPurge(
 /** What goes with a group, or with a queue. */
 export async function countDeletion(broker: Broker, requester: Requester, view: GroupView): Promise<Consequence[]> {
   const { name: group } = view
-  const { effect } = await countPurge(broker, requester, view)
+  const { effect } = await countUnfinished(broker, requester, view)
   if (!isOfQueue(group))
-    return [...effect, { fate: 'removed', noun: 'dead letter', count: view.dead, ...ofGroup(group) }]
+    return [
+      ...effect,
+      { fate: 'removed', noun: 'dead letter', count: view.dead, ...ofGroup(group) },
+      ...(await countReleased(broker, requester, view)),
+    ]
   const counts = await countsOf(broker, requester, { group })
   const ended = JOB_STATES.filter(isJobEnd).map((state) => ({
     fate: 'removed' as const,
@@ -118,13 +153,14 @@ async function countNewTopics(
     effect.push(deliveryOf(name, await new LagCounter(broker).backlogOf(places, broker.highWatermark - from)))
   }
   // A policy that waits for acknowledgements removes nothing until its topics have a reader.
-  const removals = replays && from <= broker.logStartOffset ? [] : ackedRemovals(broker, requester, added)
-  if (removals.length > 0 && (await firstStoredOf(broker, added)) !== null) effect.push(...removals)
-  return effect
+  const position = replays
+    ? from
+    : Math.min(broker.highWatermark, broker.listing.group(name)?.position ?? Number.POSITIVE_INFINITY)
+  return [...effect, ...(await countAckedRemovals(broker, requester, added, { added: { filters: added, position } }))]
 }
 
 /** The consequence of a backlog that a group is given. */
-export function deliveryOf(name: string, { lag, isLagExact }: Backlog): Consequence {
+function deliveryOf(name: string, { lag, isLagExact }: Backlog): Consequence {
   return { fate: 'delivered', noun: 'message', count: lag, ...(!isLagExact && { bound: 'up to' }), ...ofGroup(name) }
 }
 

@@ -5,7 +5,11 @@ import type { RetentionPolicy } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../maintenance/policy-dry-run.js'
 import type { Requester } from '../requester.js'
+import { nothing, withEffect } from './effect.js'
 import { COUNTING_MS, countRemoval } from './removal-count.js'
+
+const RETAINED = 'a retained message stays until it is replaced'
+const WHOLE_BATCHES = 'a policy removes whole batches, and the oldest batch has messages that must stay'
 
 /** A change of one policy. */
 export interface PolicyChange {
@@ -40,9 +44,17 @@ export async function countPolicyChange(
     return { effect: [{ fate: 'removed', noun: 'message', count: 0, bound: 'at least', of: 'topic', owner: filter }] }
   await broker.command(({ policies }, nowMs) => policies.raiseDraft(draft, found.floors, nowMs))
   const removal = { of: 'policy', name: filter, draft } as const
-  const { bytes, ...lost } = await countRemoval(broker, requester, removal, 'lost', isDry ? undefined : endMs)
-  const { keptBytes = 0, goingBytes = 0 } = found.policies.find((each) => each.filter === filter) ?? {}
-  // The survey knows no acknowledgements, and the count may have stopped early.
-  const deadBytes = Math.min(keptBytes, Math.max(bytes, goingBytes))
-  return { ...lost, before: draft.get(filter)?.floor.before ?? 0, deadBytes, liveBytes: keptBytes - deadBytes }
+  const { bytes, spared, ...lost } = await countRemoval(broker, requester, removal, 'lost', isDry ? undefined : endMs)
+  const { keptBytes = 0, keptCount = 0, goingBytes = 0 } = found.policies.find((each) => each.filter === filter) ?? {}
+  // The survey knows no acknowledgements and no retained messages, so it only helps a count that has stopped early.
+  const deadBytes = Math.min(keptBytes, Math.max(bytes, lost.isExact ? 0 : goingBytes))
+  const isOverLimit = keptCount > (policy?.maxCount ?? keptCount) || keptBytes > (policy?.maxBytes ?? keptBytes)
+  const reason = spared.retained > 0 ? RETAINED : spared.batched > 0 || isOverLimit ? WHOLE_BATCHES : undefined
+  return {
+    ...lost,
+    ...(withEffect({}, lost.effect).effect === undefined && reason && { effect: [nothing('removed', reason)] }),
+    before: draft.get(filter)?.floor.before ?? 0,
+    deadBytes,
+    liveBytes: keptBytes - deadBytes,
+  }
 }

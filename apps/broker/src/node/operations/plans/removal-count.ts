@@ -5,7 +5,6 @@ import type { Broker } from '../../../broker.js'
 import { clientMatcher } from '../clients/client-filter.js'
 import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
-import { ackedRemovals } from './acked-removals.js'
 import { jobConsequences, ofGroup } from './effect.js'
 
 /** Bytes of one read of the log. */
@@ -17,8 +16,10 @@ export const COUNTING_MS = 5_000
 /** What a removal takes. */
 export interface RemovalCount extends Required<LostWork> {
   readonly effect: Consequence[]
-  /** Size of the batches that go. */
+  /** Size of the messages that go. */
   readonly bytes: number
+  /** The messages below a policy's floor that stay. */
+  readonly spared: Readonly<Record<'retained' | 'batched', number>>
 }
 
 /**
@@ -70,13 +71,12 @@ export async function countRemoval(
     const owner = maySeeClient(subscription) ? subscription.clientId : null
     effect.push({ ...lost(own), noun: 'message', state: 'unread', of: 'subscriber', owner })
   }
-  if (fate === 'skipped' && effect.length > 0)
-    effect.push(...ackedRemovals(broker, requester, broker.listing.filtersOf(removal.name) ?? []))
   return {
     effect: [...effect, ...jobConsequences(tally.parents.consequences)],
     unfinished: [...unfinished.values()].sort((a, b) => b.count - a.count),
     isExact,
     bytes: tally.bytes,
+    spared: tally.spared,
   }
 }
 

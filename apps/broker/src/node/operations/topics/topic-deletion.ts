@@ -22,7 +22,12 @@ export function topicDeletion(broker: Broker): Handlers['deleteTopic'] {
       const nothing = `nothing is stored for the topic ${JSON.stringify(topic.slice(0, 80))}`
       throw new StatusError(404, 'INVALID_ARGUMENT', forgets ? `${nothing}; its last value is now forgotten` : nothing)
     }
-    const { effect, bytes, ...lost } = await countRemoval(broker, requester, { of: 'topic', name: topic }, 'lost')
+    const {
+      effect,
+      bytes,
+      spared: _,
+      ...lost
+    } = await countRemoval(broker, requester, { of: 'topic', name: topic }, 'lost')
     if (isDry) return withEffect({ topic, before: broker.highWatermark, deadBytes: bytes, ...lost }, effect, true)
     const { answer } = await storedChange(
       broker,

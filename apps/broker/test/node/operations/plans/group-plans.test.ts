@@ -49,7 +49,7 @@ test('a queue goes with its jobs in every state and its schedules, and a parent 
 test('a removal says why it leaves a job alone, and that the removal of a named child lets its parent go on', async () => {
   const { words, dead } = await withFinishedJobs()
   expect((await words('PUT', '/v1/jobs/remove-all', { queue: 'q', states: ['dead'] })).toSorted()).toEqual([
-    '1 dead job of the queue q stays: a parent still needs the end of this job; remove that one first',
+    '1 dead job of the queue q stays: its parent would go on without it; retry this job, or remove it alone, by its id or on its page',
     '2 dead jobs of the queue q are removed',
   ])
   expect(await words('PUT', '/v1/jobs/remove?dryRun=true', { id: dead[0] })).toEqual([
@@ -129,10 +129,42 @@ test('a reader that skips stored messages lets a policy remove them', async () =
   const { send, preview } = await withUnreadJobs()
   for (const filter of ['t', 'u', 'empty']) await send('PUT', '/v1/policies', { filter, isAckedRemoved: true })
   const removal = (topic: string) =>
-    `stored messages of ${topic} may be removed: a policy removes those that no reader needs`
+    `1 stored message of ${topic} would be removed: a policy removes those that no reader needs`
   expect(await preview('/v1/groups/purge', { name: 'g' })).toContain(removal('t'))
   expect(await preview('/v1/groups', { name: 'new', filters: ['u'] })).toEqual([removal('u')])
   expect(await preview('/v1/groups', { name: 'new', filters: ['empty'] })).toEqual([expect.stringMatching(/^nothing/)])
+})
+
+test('a group that goes lets a policy remove what the other readers have finished', async () => {
+  const { send, take, settle } = await scene()
+  for (const name of ['g', 'idle']) await send('PUT', '/v1/groups', { name, filters: ['t'] })
+  await send('PUT', '/v1/policies', { filter: 't', isAckedRemoved: true })
+  for (const body of [1, 2, 3]) await send('POST', '/v1/publish', { topic: 't', body })
+  for (const outcome of ['done', 'done']) await settle(await take({ name: 'g' }), outcome)
+  const preview = async (name: string) => effectText(await send('DELETE', `/v1/groups?name=${name}&dryRun=true`))
+  expect(await preview('idle')).toEqual([
+    '3 unfinished messages of the group idle would be skipped',
+    '2 stored messages of t would be removed: a policy removes those that no reader needs',
+  ])
+  expect(await preview('g')).toEqual(['1 unfinished message of the group g would be skipped'])
+})
+
+test('a seek back counts the dead letters that leave the list, and says why nothing comes again', async () => {
+  const { send, take, settle } = await scene()
+  await send('PUT', '/v1/groups', { name: 'g', filters: ['t'] })
+  const offsets: unknown[] = []
+  for (const outcome of ['dead', 'dead', 'done']) {
+    offsets.push((await send('POST', '/v1/publish', { topic: 't', body: 1 }))['offset'])
+    await settle(await take({ name: 'g' }), outcome)
+  }
+  const seek = async (offset: unknown) =>
+    effectText(await send('PUT', '/v1/groups/seek?dryRun=true', { name: 'g', to: { offset } }))
+  expect(await seek(offsets[1])).toEqual([
+    '1 dead letter of the group g would be removed: their messages start over',
+    '2 messages of the group g would be queued for delivery',
+  ])
+  await send('DELETE', '/v1/topics?topic=t')
+  expect(await seek(offsets[2])).toEqual([expect.stringMatching(/^nothing would be queued for delivery: .* removed/)])
 })
 
 test('a parent that waits for failed children goes on waiting for a cancelled one', async () => {
