@@ -35,20 +35,31 @@ export function lastsText(seconds: number): string {
   return `At the present rate the disk lasts ${seconds > 730 * 86_400 ? 'for years' : spanText(seconds)}.`
 }
 
-/** A duration in its two largest units: `3d 4h`, `5m 1s`. */
+const TIME_UNITS = [
+  [86_400_000, 'd'],
+  [3_600_000, 'h'],
+  [60_000, 'm'],
+  [1000, 's'],
+  [1, ' ms'],
+] as const
+
+/** A measured duration in its two largest units: `3d 4h`, `5m 1s`. */
 export function spanText(seconds: number): string {
-  const whole = Math.max(0, Math.round(seconds))
-  const parts: readonly (readonly [number, string])[] = [
-    [Math.floor(whole / 86_400), 'd'],
-    [Math.floor(whole / 3600) % 24, 'h'],
-    [Math.floor(whole / 60) % 60, 'm'],
-    [whole % 60, 's'],
-  ]
-  const first = parts.findIndex(([count]) => count > 0)
-  return (first < 0 ? parts.slice(-1) : parts.slice(first, first + 2))
-    .filter(([count], at) => at === 0 || count > 0)
-    .map(([count, unit]) => `${count}${unit}`)
-    .join(' ')
+  return inUnits(1000 * Math.round(seconds), 2)
+}
+
+/** A duration that somebody has set, which must not be rounded: `1d 2h 30m`, `400 ms`. */
+export function exactSpanText(seconds: number): string {
+  return inUnits(Math.round(1000 * seconds), TIME_UNITS.length)
+}
+
+function inUnits(ms: number, unitsMax: number): string {
+  const parts = TIME_UNITS.filter(([size]) => size <= ms).slice(0, unitsMax)
+  const texts = parts.flatMap(([size, unit], at) => {
+    const count = Math.floor((ms % (parts[at - 1]?.[0] ?? Number.POSITIVE_INFINITY)) / size)
+    return count > 0 ? `${count}${unit}` : []
+  })
+  return texts.join(' ') || '0s'
 }
 
 /** A number of bytes in a suitable unit: `18.4 GiB`. */
@@ -110,7 +121,7 @@ export function placeOf(search: string): string | undefined {
 }
 
 /** For the sentences that the console shares with gomqctl. */
-export const AMOUNT_WORDS: AmountWords = { spanText, bytesText, messagesText }
+export const AMOUNT_WORDS: AmountWords = { spanText: exactSpanText, bytesText, messagesText }
 
 /** The message that a text may name as the console prints it: `48,213` or `orders 48,213`. */
 export function messageIn(text: string): { readonly topic: string | undefined; readonly offset: number } | undefined {

@@ -6,6 +6,7 @@ import {
   bytesText,
   commonCauseText,
   cursorBefore,
+  exactSpanText,
   groupUrl,
   namesText,
   pageUrl,
@@ -105,4 +106,8 @@ test.for([
   ['{"a":"\\"', 99, '{"a":"\\"'],
 ] as const)('the JSON value %j of the length %s is shown as %j', ([value, length, text]) => {
   expect(valueText({ value, encoding: 'json', length })).toBe(text)
+})
+
+test('a duration that somebody has set is not rounded', () => {
+  expect([95_400, 0.4, 1.5, 86_401, 0].map(exactSpanText)).toEqual(['1d 2h 30m', '400 ms', '1s 500 ms', '1d 1s', '0s'])
 })

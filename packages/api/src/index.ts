@@ -116,7 +116,8 @@ export { effectText } from './parts/effect-text.js'
 export { errorKindOf } from './parts/error-kind.js'
 export type { FailedAttempt } from './parts/failed-attempt.js'
 export type { SomeGroupSettings } from './parts/group-fields.js'
-export { attemptsOf, type JobAttempt } from './parts/job-attempts.js'
+export { countsAsInSync } from './parts/in-sync.js'
+export { attemptsOf, type JobAttempt, leftOutText } from './parts/job-attempts.js'
 export type { JobChoice, JobOwner } from './parts/job-choice.js'
 export type { JobInfo } from './parts/job-info.js'
 export { mapJobs } from './parts/job-list.js'
@@ -131,6 +132,7 @@ export { permissionsIn, type SomePermissions, type TopicPermissions } from './pa
 export { type AmountWords, keptText, type PolicyInfo } from './parts/policy-info.js'
 export { DEDUPE_FIELDS, TOPIC_FIELDS } from './parts/publish-fields.js'
 export { REPLICAS_MAX } from './parts/replicas.js'
+export { runText } from './parts/run-text.js'
 export type { StepInfo } from './parts/step-info.js'
 export { MESSAGE, type MessageJson } from './parts/stored-message.js'
 export {
@@ -154,6 +156,7 @@ export {
   readerText,
   topicFacts,
   topicNotes,
+  topicText,
   valueStartText,
 } from './parts/topic-text.js'
 export { bytesIn, parseExactJson, parseTypedJson, typedJsonOf } from './parts/typed-json.js'

@@ -349,6 +349,7 @@ export {
   JOB_PROGRESS_BYTES_MAX,
   JOB_STATES,
   JOB_STEPS_MAX,
+  JOB_SUSPENDED_RUNS_MAX,
   JOB_WAIT_MS_MAX,
   type JobColumns,
   type JobResult,
@@ -501,6 +502,8 @@ export {
   type SchedulePart,
   type ScheduleSettings,
   type ScheduleSettingsPart,
+  SKIP_REASONS,
+  type SkipReason,
   toScheduleFields,
   validateScheduleName,
 } from './settings/schedule-settings.js'

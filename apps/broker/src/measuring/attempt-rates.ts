@@ -4,15 +4,20 @@ type CountsByGroup = ReadonlyMap<string, { readonly done: number; readonly faile
 
 /** The attempts of all groups together. It compares each group with itself, because groups come and go. */
 export class AttemptRates {
-  /** Between the last two samples; undefined: there are fewer. */
+  /** Up to the last sample; undefined: there is none. */
   rates: { readonly donePerSec: number; readonly failedPerSec: number } | undefined
-  #last: { readonly atMs: number; readonly counts: CountsByGroup } | undefined
+  #last: { readonly atMs: number; readonly counts: CountsByGroup }
+
+  /** @param sinceMs  a time before the broker began to lead */
+  constructor(sinceMs: number) {
+    this.#last = { atMs: sinceMs, counts: new Map() }
+  }
 
   /** @param counts  totals since the broker began to lead */
   add(nowMs: number, counts: CountsByGroup): void {
     const last = this.#last
     this.#last = { atMs: nowMs, counts }
-    if (last === undefined || nowMs <= last.atMs) return
+    if (nowMs <= last.atMs) return
     const perSec = (end: 'done' | 'failed') => {
       let grown = 0
       for (const [name, now] of counts) grown += Math.max(0, now[end] - (last.counts.get(name)?.[end] ?? 0))

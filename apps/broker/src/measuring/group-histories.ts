@@ -37,6 +37,12 @@ export class GroupHistories {
     return [...this.#byName.keys()]
   }
 
+  /** Notes that the totals of a group were 0 at this time, so that its first sample has rates. */
+  begin(name: string, atMs: number): void {
+    for (const span of Object.values(this.#byName.get(name) ?? {}))
+      span.last ??= { ...sumsOf(undefined, undefined), atMs, dispatched: 0 }
+  }
+
   /** @param counts  like `jobs`, totals since the broker began to lead */
   add(name: string, nowMs: number, counts: GroupView['counts'], lag: number, jobs?: JobTotals): void {
     const history = this.#byName.get(name)

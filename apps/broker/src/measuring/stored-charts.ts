@@ -21,8 +21,12 @@ export function chartsOf(
   const stored = storedStats(charts, group, span, nowMs)
   if (span !== '1h' || recent.times.length === 0) return stored
   // The step in which this leader has started is kept, because it has the last sample of the leader before.
+  // A first sample with rates has all that its step has, which must not count twice.
   const firstMs = recent.times[0]!
-  const times = stored.times.filter((_, at) => (stored.times[at - 1] ?? stored.times[0]! - STORE_INTERVAL_MS) < firstMs)
+  const keptToMs = recent.series.donePerSec[0] === null ? firstMs : firstMs - STORE_INTERVAL_MS
+  const times = stored.times.filter(
+    (_, at) => (stored.times[at - 1] ?? stored.times[0]! - STORE_INTERVAL_MS) < keptToMs,
+  )
   const series = SERIES.map((name) => [name, [...stored.series[name].slice(0, times.length), ...recent.series[name]]])
   return {
     times: [...times.map((timeMs) => Math.min(timeMs, firstMs - 1)), ...recent.times],

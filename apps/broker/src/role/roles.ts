@@ -158,8 +158,9 @@ export class Roles implements ReplicationHandler {
         'NO_LEADER',
         'the broker that leads cannot reach etcd, which may have elected another leader; try again in a moment',
       )
+    // A broker may be elected all the same: it takes no clients until a majority follows it.
     if (this.#leader === undefined)
-      return new GomqError('NO_LEADER', 'no broker leads the cluster at the moment; connect again in a moment')
+      return new GomqError('NO_LEADER', 'no leader takes clients at the moment; connect again in a moment')
     const { outside, inside } = this.leaderAddress!
     const places = inside === outside ? outside : `${outside}, or at ${inside} from the brokers' own network`
     return new GomqError('NOT_LEADER', `broker ${this.#leader.id} leads; connect to it at ${places}`)

@@ -62,3 +62,13 @@ test('200 queues have charts, and one that is deleted or idle for a week frees c
   charts.apply({ kind: 'forgetGroup', name: 'q1' }, 1000)
   expect(has('q0', 'q1', 'q2', 'q200')).toEqual([false, false, true, true])
 })
+
+test('the first seconds of a new queue are in its charts, and only once', () => {
+  const { recent, sample, read } = bench()
+  recent.namesAmong(['q'])
+  recent.begin('q', 620_000)
+  recent.add('q', 630_000, { dispatched: 300, done: 0, failed: 300, dead: 0, failedBeforeDone: 0, workMs: 0 }, 0)
+  expect(read('1h', 10.5).series.failedPerSec).toEqual([30])
+  sample(10.75)
+  expect(read('1h', 11).series.failedPerSec).toEqual([30])
+})

@@ -19,7 +19,7 @@ import { type Column, Table } from '../parts/table.js'
 import { usePermissions } from '../permissions.js'
 import { signedInUser } from '../session.js'
 import { LIVE_TOPIC_COLUMNS } from '../topics/topic-publishers.js'
-import { countText, groupText, groupUrl, momentText, spanText } from '../words.js'
+import { countText, exactSpanText, groupText, groupUrl, momentText } from '../words.js'
 
 const PROTOCOLS: Readonly<Record<string, string>> = { mqtt: 'MQTT', websocket: 'MQTT/WebSocket' }
 const KINDS: Readonly<Record<ClientEvent['kind'], string>> = {
@@ -121,7 +121,7 @@ const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [
 function keptText({ closedAt, expirySec }: SessionInfo): string {
   if (expirySec >= 0xffff_fffe) return 'without a time limit'
   if (closedAt !== null) return `until ${momentText(closedAt + 1000 * expirySec, brokerNowMs())}`
-  return expirySec === 0 ? 'while it is connected' : `for ${spanText(expirySec)} after a disconnect`
+  return expirySec === 0 ? 'while it is connected' : `for ${exactSpanText(expirySec)} after a disconnect`
 }
 
 /** The name of a client's protocol. */

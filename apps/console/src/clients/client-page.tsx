@@ -7,7 +7,7 @@ import { Moment } from '../parts/moment.js'
 import { Paged } from '../parts/paged.js'
 import { usePermissions } from '../permissions.js'
 import { signedInUser } from '../session.js'
-import { messagesText, pageUrl, spanText, valueText } from '../words.js'
+import { exactSpanText, messagesText, pageUrl, valueText } from '../words.js'
 import { ClientHistory, KeptState, OpenSubscriptions, PublishedTopics, protocolText } from './client-lists.js'
 
 /** The connection, subscriptions, topics, history and session of one client id. Several users may have the id. */
@@ -52,7 +52,7 @@ function Connection({ client }: { readonly client: ClientInfo }): JSX.Element {
           ...(user === undefined ? [] : [['User', user] as const]),
           ['Protocol', protocolText(client)],
           ['Address', remote],
-          ['Keep-alive', spanText(keepAliveSec)],
+          ['Keep-alive', exactSpanText(keepAliveSec)],
           ['Will', willOf(client)],
           ['Published', messagesText(publishedMessages)],
           ['Delivered to it', messagesText(deliveredMessages)],
@@ -82,7 +82,7 @@ function willOf({ will }: ClientInfo): JSX.Element | string {
       <code>{`${valueText(will)}${length === undefined ? '' : '…'}`}</code>
       {encoding === 'base64' && ' (base64)'} to <a href={pageUrl('topics', topic)}>{topic}</a>, QoS {qos}
       {retain && ', retained'}
-      {delaySec > 0 && `, after ${spanText(delaySec)}`}
+      {delaySec > 0 && `, after ${exactSpanText(delaySec)}`}
     </>
   )
 }

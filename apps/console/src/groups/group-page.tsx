@@ -1,4 +1,4 @@
-import type { GroupInfo } from '@gomq/api'
+import { type GroupInfo, topicText } from '@gomq/api'
 import type { ComponentChildren, JSX } from 'preact'
 import { call } from '../broker.js'
 import { GroupHistory } from '../charts/group-history.js'
@@ -82,12 +82,13 @@ function About({ group }: { readonly group: GroupInfo }): JSX.Element {
   return (
     <>
       <p class="sub">
-        <code>{filters.join(' ')}</code>:{' '}
+        <code>{filters.map(topicText).join(' ')}</code>:{' '}
         {lag === 0 ? 'no lag' : `a lag of ${isLagExact ? '' : 'up to '}${messagesText(lag)}`}
         {lag > 0 && `, the oldest ${spanText(lagSec)} old`}
         {inWork > 0 && `; ${countText(inWork)} running`}
         {waiting > 0 && `; ${messagesText(waiting)} ${waiting === 1 ? 'waits' : 'wait'} for a retry`}.
       </p>
+      {group.isPaused && <p class="warn">The group is paused. Its consumers get no messages until it is resumed.</p>}
       <GroupAlerts group={group} />
       {mayChange ? (
         <div class="buttons">

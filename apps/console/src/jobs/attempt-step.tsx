@@ -1,9 +1,9 @@
-import type { JobAttempt } from '@gomq/api'
+import { type JobAttempt, leftOutText } from '@gomq/api'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Moment } from '../parts/moment.js'
 import { TextBlock } from '../parts/text-block.js'
-import { countText, momentText } from '../words.js'
+import { countText, momentText, sentenceOf } from '../words.js'
 import { millisText } from './job-words.js'
 
 /** One attempt of a job: its worker, its times, its log lines and its error. */
@@ -15,10 +15,11 @@ export function AttemptStep(props: {
 }): JSX.Element {
   const { attempt, worker, startedAt, finishedAt, error, details, logs, hasSuspended } = props.attempt
   const took = startedAt === null || finishedAt === null ? '' : ` after ${millisText(finishedAt - startedAt)}`
+  const start = props.isResumed ? 'resumed' : 'started'
   return (
     <li class={error === null ? undefined : 'f'}>
       {startedAt !== null && <Moment at={startedAt} />}
-      Attempt {countText(attempt)} {!props.isResumed ? 'started' : props.isLast ? 'last resumed' : 'resumed'}.
+      {props.attempt.isLeftOut ? sentenceOf(leftOutText(props.attempt)) : `Attempt ${countText(attempt)} ${start}.`}
       {worker !== null && <p class="dim">Worker: {worker}</p>}
       {logs.length > 0 && (
         <details class="attempt" open={props.isLast}>

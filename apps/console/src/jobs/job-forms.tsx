@@ -9,7 +9,7 @@ import { AmountField, Field } from '../parts/fields.js'
 import { FormCard } from '../parts/form-card.js'
 import { Loaded } from '../parts/loaded.js'
 import { usePolled } from '../poll.js'
-import { pageUrl, spanText, withQuery } from '../words.js'
+import { exactSpanText, pageUrl, withQuery } from '../words.js'
 import { resultIn, storedBodyOf } from './value-draft.js'
 import { useValueField } from './value-field.js'
 
@@ -119,7 +119,7 @@ export function AddForm(props: FormProps & { readonly queue?: string; readonly l
       <AmountField label="Delay" name="delayMs" unit={DURATION} placeholder="none" onChange={setDelay} />
     </>
   )
-  const due = delayMs === undefined ? '' : `, due in ${spanText(delayMs / 1000)}`
+  const due = delayMs === undefined ? '' : `, due in ${exactSpanText(delayMs / 1000)}`
   return (
     <FormCard title={like ? 'Repeat as a new job' : 'New job'} fields={fields} onClose={onClose}>
       <Change

@@ -21,10 +21,14 @@ export function JobSteps(props: {
   readonly onDone: () => void
 }): JSX.Element {
   const { job, history, onDone } = props
-  const { state, addedAt, at, attempt, error, failures = [], durationMs, cancelledBy } = job
+  const { state, addedAt, at, attempt, error, failures = [], durationMs, cancelledBy, completedBy } = job
   const own = history?.groups.find(({ group }) => group === job.group)
   const due = at === null ? '' : momentText(at, brokerNowMs())
   const took = durationMs == null ? '' : millisText(durationMs)
+  const done =
+    completedBy === undefined
+      ? `Done${took && ` in ${took}`}`
+      : `Completed by hand${completedBy ? `, by ${completedBy}` : ''}`
   const now: Readonly<Record<JobInfo['state'], ComponentChildren>> = {
     delayed: `${attempt > 0 ? 'Postponed' : 'Delayed'} until ${due}.`,
     blocked: job.wait?.willFail
@@ -35,7 +39,7 @@ export function JobSteps(props: {
     queued: job.wait ? 'Queued.' : `Waits for a worker${own ? waitReasonText(own) : ''}.`,
     inWork: `Running${took && ` for ${took}`}.`,
     retrying: `Attempt ${countText(attempt + 1)} is due at ${due}.`,
-    done: `Done${took && ` in ${took}`}.${job.code === null ? '' : ' Its result is not stored.'}`,
+    done: `${done}.${job.code === null ? '' : ' Its result is not stored.'}`,
     dead:
       attempt === 0
         ? 'Dead without an attempt.'
@@ -52,7 +56,9 @@ export function JobSteps(props: {
         <AttemptStep
           key={index}
           attempt={each}
-          isResumed={all[index - 1]?.hasSuspended === true}
+          isResumed={
+            each.attempt === 1 && all.findLast(({ isLeftOut }, at) => at < index && !isLeftOut)?.hasSuspended === true
+          }
           isLast={index === all.length - 1}
         />
       ))}

@@ -42,9 +42,9 @@ export function millisText(ms: number): string {
 
 /** What a job does or waits for, to follow the name of its state: `for 12s`, `due in 5m`. Empty: nothing to add. */
 export function timingText(job: JobInfo, nowMs: number): string {
-  const { state, at, durationMs, children } = job
-  if (state === 'blocked') return `by ${children === 1 ? 'its child' : `its ${countText(children)} children`}`
-  if (state === 'inWork') return durationMs == null ? '' : `for ${spanText(durationMs / 1000)}`
+  const { state, at, durationMs, blockingChildren: count } = job
+  if (state === 'blocked') return count ? `by ${count === 1 ? 'one child' : `${countText(count)} children`}` : ''
+  if (state === 'inWork') return durationMs == null ? '' : `for ${millisText(durationMs)}`
   if (at === null || state === 'queued') return ''
   if (state === 'delayed' || state === 'retrying') return `due in ${spanText((at - nowMs) / 1000)}`
   return `${spanText((nowMs - at) / 1000)} ago${durationMs == null ? '' : `, took ${millisText(durationMs)}`}`

@@ -9,7 +9,7 @@ import { alikeAttempts, countText, momentText, pageUrl, redriveConfirmation, red
 export function GroupStep(props: {
   readonly group: MessageInGroup
   readonly offset: number
-  /** Whether the message is not delivered any more. */
+  /** Whether the message has left its topic. */
   readonly isGone: boolean
   readonly onDone: () => void
 }): JSX.Element {
@@ -18,6 +18,13 @@ export function GroupStep(props: {
   const input = { name: group, offsets: [offset] }
   const nowMs = brokerNowMs()
   const link = <a href={pageUrl('groups', group)}>{group}</a>
+  if (props.group.isUndeliverable)
+    return (
+      <li class="w">
+        {link} will no longer get it.
+        <Attempts failures={failures} />
+      </li>
+    )
   switch (state) {
     case 'done':
       return (
@@ -114,16 +121,10 @@ export function GroupStep(props: {
     default:
       return (
         <li class="w">
-          {isGone ? (
-            <>{link} will no longer get it.</>
-          ) : (
-            <>
-              {link} has not {state === 'returned' ? 'finished' : 'reached'} it yet
-              {waitReasonText(props.group)}.
-            </>
-          )}
+          {link} has not {state === 'returned' ? 'finished' : 'reached'} it yet
+          {waitReasonText(props.group)}.
           <Attempts failures={failures} />
-          {mayChange && !isGone && (
+          {mayChange && (
             <div class="buttons">
               <Change
                 label="Cancel"

@@ -9,10 +9,10 @@ import { Loaded } from '../parts/loaded.js'
 import { usePermissions } from '../permissions.js'
 import { usePolled } from '../poll.js'
 import { EraseButton } from '../topics/erase-messages.js'
-import { countText, momentText, pageUrl } from '../words.js'
+import { countText, momentText, pageUrl, SHOWN_MAX } from '../words.js'
 import { Preview } from './found-messages.js'
 import { historyText, publisherText } from './message-history.js'
-import { MessageValue } from './message-value.js'
+import { KeptValue, MessageValue } from './message-value.js'
 import { ReaderSteps } from './reader-steps.js'
 
 const GONE = {
@@ -31,8 +31,9 @@ const DELAY_OUTCOMES = {
 }
 
 /** Why the message is not stored any more; undefined: it is. */
-function goneText({ gone, delayOutcome }: MessageHistory): string | undefined {
+function goneText({ gone, delayOutcome, keptMessage }: MessageHistory): string | undefined {
   if (gone === null) return undefined
+  if (keptMessage) return 'A policy has removed it from its topic. Groups that have not finished it still keep it.'
   return gone === 'delivered' ? DELAY_OUTCOMES[delayOutcome ?? 'unknown'] : GONE[gone]
 }
 
@@ -44,7 +45,7 @@ export function MessagePage({
   readonly topic: string
   readonly offset: number
 }): JSX.Element | null {
-  const history = usePolled(call('getMessageHistory', { topic, offset }))
+  const history = usePolled(call('getMessageHistory', { topic, offset, valueLength: SHOWN_MAX }))
   const { mayAdminister } = usePermissions(topic)
   const { answer } = history
   const jobId = answer?.job?.id
@@ -82,6 +83,8 @@ export function MessagePage({
               <h2>Message</h2>
               {isWaiting(known) ? (
                 <Beginning offset={offset} />
+              ) : known.keptMessage ? (
+                <KeptValue topic={topic} message={known.keptMessage} />
               ) : known.gone === null || known.gone === 'removed' ? (
                 <MessageValue topic={topic} offset={offset} />
               ) : known.deliveredOffset !== null ? (

@@ -36,6 +36,18 @@ export function MessageValue({ topic, offset }: { readonly topic: string; readon
   )
 }
 
+/** The same for a message that has left its topic, and that a group still keeps. */
+export function KeptValue({ topic, message }: { readonly topic: string; readonly message: MessageJson }): JSX.Element {
+  const { offset } = message
+  const whole = async () => (await ask(call('getMessageHistory', { topic, offset }))).keptMessage!
+  return (
+    <>
+      <LongValue content={message} fileName={`message-${offset}`} whole={whole} />
+      <Facts facts={factsOf(message)} />
+    </>
+  )
+}
+
 /** A value, or its beginning with a button that saves the whole value in a file. */
 export function LongValue(props: {
   readonly content: Content

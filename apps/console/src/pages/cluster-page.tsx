@@ -1,3 +1,4 @@
+import { type ClusterInfo, countsAsInSync } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { COUNT, type Typed } from '../amounts.js'
@@ -31,8 +32,8 @@ export function ClusterPage(): JSX.Element {
         {({ leaderId, publishes, trouble, brokers, highWatermark }) => (
           <>
             <p class="sub">
-              {leaderId === null ? 'There is no leader.' : `${leaderId} leads.`} The log ends at offset{' '}
-              {countText(highWatermark)}.{replicas !== undefined && ` The number of replicas is ${replicas}.`}
+              {leaderText({ leaderId, publishes }, cluster.isOld)} The log ends at offset {countText(highWatermark)}.
+              {replicas !== undefined && ` The number of replicas is ${replicas}.`}
             </p>
             {(publishes !== 'taken' || trouble !== null) && (
               <div class="need" role="alert">
@@ -48,7 +49,7 @@ export function ClusterPage(): JSX.Element {
               columns={[
                 { head: 'Broker', cell: ({ id }) => id },
                 { head: 'Role', cell: ({ role }) => (role === 'gone' ? <span class="bad">gone</span> : role) },
-                { head: 'In sync', cell: ({ isInSync }) => (isInSync ? 'yes' : <span class="warn">no</span>) },
+                { head: 'In sync', cell: (broker) => (countsAsInSync(broker) ? 'yes' : <span class="warn">no</span>) },
                 { head: 'Lag', isNumber: true, cell: ({ lag }) => (lag === null ? '–' : countText(lag)) },
                 { head: 'Version', cell: ({ version }) => version || '–' },
                 {
@@ -62,6 +63,12 @@ export function ClusterPage(): JSX.Element {
       </Loaded>
     </>
   )
+}
+
+function leaderText({ leaderId, publishes }: Pick<ClusterInfo, 'leaderId' | 'publishes'>, isOld: boolean): string {
+  if (isOld) return 'It is not known which broker leads now.'
+  if (leaderId === null) return 'There is no leader.'
+  return publishes === 'waiting' ? `${leaderId} is elected, but stores nothing.` : `${leaderId} leads.`
 }
 
 function ResizeForm({

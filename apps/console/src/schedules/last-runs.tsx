@@ -1,4 +1,4 @@
-import type { ScheduleDetails, ScheduleRunInfo } from '@gomq/api'
+import { runText, type ScheduleDetails, type ScheduleRunInfo } from '@gomq/api'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Moment } from '../parts/moment.js'
@@ -20,10 +20,11 @@ export function LastRuns({ schedule }: { readonly schedule: ScheduleDetails }): 
   if (last === undefined) return <Moment at={lastRunAt} />
   return (
     <>
-      <Moment at={last.dueAt} /> <span class={last.outcome === 'dead' ? 'bad' : 'dim'}>{last.outcome}</span>
+      <Moment at={last.dueAt} /> <span class={last.outcome === 'dead' ? 'bad' : 'dim'}>{runText(last)}</span>
       <div class="runs">
-        {lastRuns.map(({ dueAt, outcome, jobId, offset }, at) => {
-          const text = `${momentText(dueAt, brokerNowMs())}: ${outcome}`
+        {lastRuns.map((run, at) => {
+          const { dueAt, outcome, jobId, offset } = run
+          const text = `${momentText(dueAt, brokerNowMs())}: ${runText(run)}`
           const message = outcome === 'published' ? pageUrl('messages', topic, offset!) : undefined
           const url = jobId === null ? message : pageUrl('jobs', jobId)
           const mark = { class: outcome, title: text, 'aria-label': text, children: MARKS[outcome] }

@@ -15,7 +15,7 @@ import { Table } from '../parts/table.js'
 import { usePermissions } from '../permissions.js'
 import { usePolled } from '../poll.js'
 import { useDebounced } from '../use-debounced.js'
-import { groupUrl, spanText } from '../words.js'
+import { exactSpanText, groupUrl } from '../words.js'
 import { LastRuns } from './last-runs.js'
 import { EditSchedule, ScheduleForm } from './schedule-form.js'
 
@@ -125,8 +125,8 @@ function When({ schedule }: { readonly schedule: ScheduleDetails }): JSX.Element
 }
 
 function timesText({ cron, timeZone, everyMs, spreadMs }: ScheduleSettings): string {
-  const times = cron === null ? `every ${spanText((everyMs ?? 0) / 1000)}` : `${cron} ${timeZone ?? ''}`
-  return spreadMs ? `${times}, spread over ${spanText(spreadMs / 1000)}` : times
+  const times = cron === null ? `every ${exactSpanText((everyMs ?? 0) / 1000)}` : `${cron} ${timeZone ?? ''}`
+  return spreadMs ? `${times}, spread over ${exactSpanText(spreadMs / 1000)}` : times
 }
 
 function Buttons(props: { readonly schedule: ScheduleDetails }): JSX.Element {

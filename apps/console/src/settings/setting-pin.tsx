@@ -1,15 +1,20 @@
 import type { GroupInfo, SomeGroupSettings } from '@gomq/api'
+import { isOfQueue, pinNamesIn } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { Change } from '../parts/change.js'
 import { Moment } from '../parts/moment.js'
 import { Fields } from './setting.js'
 import { settingsOf } from './setting-table.js'
 
-/** Who has pinned a setting of a queue, and its value without the pin. Nothing if it is not pinned. */
-export function SettingPin(props: { readonly group: GroupInfo; readonly setting: string }): JSX.Element | null {
-  const { group, setting } = props
+interface PinProps {
+  readonly group: GroupInfo
+  readonly setting: string
+}
+
+/** Who has pinned a setting of a queue, and its value without the pin. Or else a button that pins it. */
+export function SettingPin({ group, setting }: PinProps): JSX.Element {
   const pin = group.pins?.find((each) => each.setting === setting)
-  if (pin === undefined) return null
+  if (pin === undefined) return <PinButton {...{ group, setting }} />
   const { title } = settingsOf(group)[setting]!
   const value = valueText(group, setting, pin.unpinned)
   return (
@@ -29,6 +34,27 @@ export function SettingPin(props: { readonly group: GroupInfo; readonly setting:
           done={() => `The setting ${title} is unpinned.`}
         />
       )}
+    </div>
+  )
+}
+
+function PinButton({ group, setting }: PinProps): JSX.Element | null {
+  const { name, mayChange, ratePerSec } = group
+  const { title, read } = settingsOf(group)[setting]!
+  const present = { [setting]: read(new Fields({}), group) }
+  // The two forms of the rate replace each other.
+  const isReplaced = setting === 'rate' && ratePerSec > 0
+  if (!mayChange || !isOfQueue(name) || isReplaced || pinNamesIn(present)[0] !== setting) return null
+  return (
+    <div>
+      <Change
+        label="Pin"
+        about={title}
+        confirmation={`Pin it at ${valueText(group, setting, {})}, so that no worker changes it?`}
+        operation="setGroup"
+        input={{ name, ...present, pin: true }}
+        done={() => `The setting ${title} is pinned.`}
+      />
     </div>
   )
 }

@@ -1,3 +1,4 @@
+import { topicText } from '@gomq/api'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
@@ -38,7 +39,7 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
   const hint = isLive ? 'Watch a filter: orders/#' : 'Only with this text'
   return (
     <>
-      <Heading title={topic} />
+      <Heading title={topicText(topic)} />
       {!isFilter && (
         <>
           <Explanation topic={topic} />

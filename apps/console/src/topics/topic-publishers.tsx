@@ -8,6 +8,7 @@ import {
   publisherText,
   type TopicExplanation,
   type TopicPublisher,
+  topicText,
 } from '@gomq/api'
 import type { JSX } from 'preact'
 import { Facts } from '../messages/message-value.js'
@@ -60,7 +61,7 @@ export function TopicPublishers({ explanation }: { readonly explanation: TopicEx
 }
 
 function topicLink({ topic }: LiveTopicInfo): JSX.Element {
-  return <a href={pageUrl('topics', topic)}>{topic}</a>
+  return <a href={pageUrl('topics', topic)}>{topicText(topic)}</a>
 }
 
 function publisherLink(publisher: TopicPublisher): JSX.Element {

@@ -8,6 +8,7 @@ import {
   type TopicReader,
   topicFacts,
   topicNotes,
+  topicText,
 } from '@gomq/api'
 import type { JSX } from 'preact'
 import { Facts } from '../messages/message-value.js'
@@ -15,7 +16,7 @@ import { LAG, OLDEST } from '../pages/columns.js'
 import { type Column, Table } from '../parts/table.js'
 import { AMOUNT_WORDS, countText, groupUrl, pageUrl } from '../words.js'
 
-const FILTER: Column<ReaderName> = { head: 'Filter', cell: ({ filter }) => <code>{filter}</code> }
+const FILTER: Column<ReaderName> = { head: 'Filter', cell: ({ filter }) => <code>{topicText(filter)}</code> }
 
 const READER_COLUMNS: readonly Column<TopicReader>[] = [
   { head: 'Reader', cell: readerLink },

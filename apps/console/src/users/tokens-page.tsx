@@ -9,7 +9,7 @@ import { Moment } from '../parts/moment.js'
 import { Paged } from '../parts/paged.js'
 import { Table } from '../parts/table.js'
 import { signedInUser, tokenName } from '../session.js'
-import { spanText } from '../words.js'
+import { exactSpanText } from '../words.js'
 import { AccessNote, useAccess } from './access.js'
 import { showSecret } from './secrets.js'
 
@@ -105,7 +105,7 @@ function TokenForm(props: { readonly isForAnyUser: boolean; readonly onClose: ()
         isSubmit
         label="Make"
         isDisabled={lifetime === 'invalid'}
-        confirmation={`Make a token with the permissions of ${user}? It ${lifetimeMs ? `expires in ${spanText(lifetimeMs / 1000)}` : 'never expires'}.`}
+        confirmation={`Make a token with the permissions of ${user}? It ${lifetimeMs ? `expires in ${exactSpanText(lifetimeMs / 1000)}` : 'never expires'}.`}
         operation="addToken"
         input={{ name, user, lifetimeMs, sqs }}
         done={() => `The token ${name} is made.`}

@@ -8,7 +8,7 @@ import { AmountField, CheckField, ChoiceField, Field } from '../parts/fields.js'
 import { FormCard } from '../parts/form-card.js'
 import { usePolled } from '../poll.js'
 import { signedInUser } from '../session.js'
-import { namesText, spanText } from '../words.js'
+import { exactSpanText, namesText } from '../words.js'
 import { checkPassword, PasswordField } from './password-field.js'
 import { permissionsText, usePermissionFields } from './permission-fields.js'
 import { showSecret } from './secrets.js'
@@ -71,7 +71,7 @@ export function UserForm(props: { readonly old?: UserInfo; readonly onClose: () 
   const own = permissionsText({ ...old, ...permissions })
   const summary = [
     login !== 'same' &&
-      `logs in with ${LOGINS[login]}${typeof keptMs === 'number' ? `, or with the old one for ${spanText(keptMs / 1000)}` : ''}`,
+      `logs in with ${LOGINS[login]}${typeof keptMs === 'number' ? `, or with the old one for ${exactSpanText(keptMs / 1000)}` : ''}`,
     roles.length === 0 ? 'has no role' : `has the role${roles.length === 1 ? '' : 's'} ${namesText(roles)}`,
     own === '' ? 'has no permissions of its own' : `may ${own}`,
   ]

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type BrokerInfo, type ClusterInfo, REPLICAS_MAX } from '@gomq/api'
+import { type BrokerInfo, type ClusterInfo, countsAsInSync, REPLICAS_MAX } from '@gomq/api'
 import { GomqError } from '@gomq/client'
 import { type Command, Option } from 'commander'
 import { ask, isObjectList, noBroker } from '../connecting/admin.js'
@@ -152,7 +152,7 @@ function columnsOf({ epoch, highWatermark, featureLevel }: ClusterInfo): Columns
     ['LOG END', ({ logEndOffset }) => logEndOffset],
     ['HIGH WATERMARK', () => highWatermark],
     ['LAG', ({ lag }) => lag],
-    ['IN SYNC', ({ isInSync, role }, isTable) => yesOrNo(isInSync && !(isTable && role === 'gone'))],
+    ['IN SYNC', (broker, isTable) => yesOrNo(isTable ? countsAsInSync(broker) : broker.isInSync)],
     ['TCP', ({ addresses }) => addresses?.tcp, hasAddresses],
     ['HTTP', ({ addresses }) => addresses?.http, hasAddresses],
     ['REPLICATION', ({ addresses }) => addresses?.replication, hasAddresses],

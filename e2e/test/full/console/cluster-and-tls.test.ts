@@ -57,6 +57,39 @@ test('a session and an open question outlive the leader, and a sign-in without a
   await see(page, /You cannot sign in now, .*majority/)
 })
 
+test('the open pages of a queue and a topic go on under a new leader, and say when there is no majority', async ({
+  skip,
+}) => {
+  skip(missing('etcd') !== undefined, missing('etcd'))
+  await using cluster = await ClusterProcesses.start()
+  const leader = await cluster.leader()
+  await cluster.settled()
+  const [follower, third] = cluster.others(leader)
+  const send = async (body: string) => {
+    await ask(follower!, 'POST /v1/jobs', {}, { queue: 'mails', body })
+    await ask(follower!, 'POST /pub', {}, { topic: 'news', body })
+  }
+  await send('before')
+  const queue = await openConsole(browser, `${follower!.httpUrl}/#/queues/mails`)
+  await using topic = await browser.newPage()
+  await topic.goto(`${follower!.httpUrl}/#/topics/news`)
+  const pages = [queue, topic]
+  for (const page of pages) await page.getByRole('table').getByText('before').first().waitFor()
+  await leader.kill()
+  await cluster.leader()
+  await send('after')
+  for (const page of pages) {
+    for (const text of ['after', 'before']) await page.getByRole('table').getByText(text).first().waitFor()
+    await expect.poll(() => page.getByRole('alert').allInnerTexts(), { timeout: 60_000 }).toEqual([])
+  }
+
+  await third!.kill()
+  await follow(queue, 'Cluster')
+  await see(queue, /is elected, but stores nothing|There is no leader/)
+  const gone = async () => (await rowsOf(queue, 'Brokers')).filter((row) => row.includes('gone'))
+  await expect.poll(gone, { timeout: 60_000 }).toEqual(Array(2).fill(expect.stringContaining('gone no')))
+})
+
 test('over TLS the first user signs in, publishes, and sees the message arrive', async () => {
   using authority = new CertificateAuthority()
   const { cert, key } = authority.issue('broker')

@@ -129,9 +129,9 @@ test('a job that has suspended shows both runs, and the list says why its dead c
   const trip = await trips.add('rome')
   await trip.result()
   const page = await open(`jobs/${trip.id}`)
-  await see(page, 'Attempt 1 last resumed.')
+  await see(page, 'Attempt 1 resumed.')
   expect((await page.locator('ol').textContent())!.replace(/\s+/g, ' ')).toMatch(
-    /Attempt 1 started\..*Worker: shop-1.*Suspended after .*Attempt 1 last resumed\..*Worker: shop-1.*Done/,
+    /Attempt 1 started\..*Worker: shop-1.*Suspended after .*Attempt 1 resumed\..*Worker: shop-1.*Done/,
   )
   expect(await trip.logs()).toEqual([])
 

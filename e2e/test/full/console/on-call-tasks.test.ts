@@ -177,6 +177,12 @@ test('on-call throttles a queue across a deployment', async () => {
   await change(page, 'Save settings', 'from 5 to 7')
   await expect.poll(stored).toMatchObject({ rate: { count: 7 } })
   expect((await stored()).pins).toBeUndefined()
+
+  await change(page, 'Pin: Concurrency', 'Pin it at 30')
+  await see(page, 'Pinned by olga')
+  await deploy(40)
+  await see(page, 'In the code: 40')
+  expect((await stored()).inWorkMax).toBe(30)
 })
 
 test('the banner and the title name the environment', async () => {

@@ -159,7 +159,7 @@ export const getDeadCauses: Operation<{ readonly name: string }, DeadCauses> = {
   path: '/v1/groups/dead/causes',
   permission: 'subscribe',
   summary:
-    'Counts all dead letters of a consumer group by the kind of their error. Errors that differ only in ids, addresses, times or amounts are one kind.',
+    'Counts all dead letters of a consumer group by the kind of their error. Errors that differ only in ids, mail addresses, times or amounts are one kind. Hosts, ports and short names such as S3 make different kinds.',
   input: { name: ONE_GROUP },
   answer: {
     description: 'The 50 most frequent kinds, the most frequent first.',

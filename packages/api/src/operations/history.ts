@@ -4,6 +4,7 @@ import type { Operation } from '../operation.js'
 import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
 import { FAILURES, type FailedAttempt } from '../parts/failed-attempt.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
+import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
 import { TENANT } from '../parts/tenant.js'
 import { boolean, count, integer, list, literal, nullable, object, optional, string } from '../shape.js'
 
@@ -15,6 +16,8 @@ export interface MessageHistory {
   readonly gone: 'expired' | 'removed' | 'erased' | 'delivered' | 'unknown' | null
   /** Missing unless the message is a job that the broker still keeps. */
   readonly job?: JobInfo | undefined
+  /** Set if a policy has removed the message from its topic, and one of `groups` still keeps it. */
+  readonly keptMessage?: MessageJson
   /** When it is delivered, while it is delayed. */
   readonly deliverAt: number | null
   /**
@@ -68,6 +71,8 @@ export interface MessageInGroup {
   readonly waitsForJob?: 'name' | 'child'
   /** The job cannot be redriven: its dead letter was discarded, or a seek has dropped it. */
   readonly isDiscarded?: boolean
+  /** Set if the message is `ahead`, `waiting` or `returned`, but the group will not get it: it is gone. */
+  readonly isUndeliverable?: boolean
   /** Number of the group's consumers. */
   readonly members: number
   readonly attempts?: number | null
@@ -114,6 +119,9 @@ const IN_GROUP = object<MessageInGroup>({
   isDiscarded: optional(
     boolean('The job cannot be redriven: its dead letter was discarded, or a seek has dropped it.'),
   ),
+  isUndeliverable: optional(
+    boolean('Set if the message is `ahead`, `waiting` or `returned`, but the group will not get it: it is gone.'),
+  ),
   members: count('Consumers of the group that are connected.'),
   attempts: optional(
     nullable(count('How many times it was delivered, this time included. Missing here and below: it does not apply.')),
@@ -136,7 +144,9 @@ const IN_SUBSCRIPTION = object<MessageInSubscription>({
   attached: boolean('Whether a connection has the subscription.'),
 })
 
-export const getMessageHistory: Operation<{ readonly topic: string; readonly offset: number }, MessageHistory> = {
+type HistoryInput = { readonly topic: string; readonly offset: number; readonly valueLength?: number | undefined }
+
+export const getMessageHistory: Operation<HistoryInput, MessageHistory> = {
   method: 'GET',
   path: '/v1/messages/history',
   permission: 'subscribe',
@@ -144,6 +154,7 @@ export const getMessageHistory: Operation<{ readonly topic: string; readonly off
   input: {
     topic: topicName('The topic of the message.'),
     offset: required(digits(0, Number.MAX_SAFE_INTEGER, 'Offset of the message in the log.')),
+    valueLength: digits(1, Number.MAX_SAFE_INTEGER, 'A longer value of `keptMessage` is cut to this many characters.'),
   },
   answer: {
     description: 'The message, and its state in each group and subscription.',
@@ -155,6 +166,12 @@ export const getMessageHistory: Operation<{ readonly topic: string; readonly off
         'Null: the message is stored. `removed`: a policy or an operator removed it. `erased`: an operator erased it, and nothing else is known of it. `delivered`: it was delayed, and no longer waits; `delayOutcome` says why. `unknown`: the log has no message at this offset, and it is not known whether there was one.',
       ),
       job: optional(JOB_SHAPE),
+      keptMessage: optional(
+        object<MessageJson>(
+          MESSAGE_SHAPES,
+          'Set if a policy has removed the message from its topic, and one of `groups` still keeps it.',
+        ),
+      ),
       deliverAt: time('When the message is delivered, if it is delayed, ms since 1970; null: it is not.'),
       delayOutcome: optional(
         literal(

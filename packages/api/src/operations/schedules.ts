@@ -8,6 +8,8 @@ import {
   type SchedulePart,
   type ScheduleSettings,
   type ScheduleSettingsPart,
+  SKIP_REASONS,
+  type SkipReason,
   timeOf,
 } from '@gomq/protocol'
 import { type Field, flag, oneOf, required, text } from '../field.js'
@@ -26,6 +28,8 @@ export interface ScheduleRunInfo {
   readonly dueAt: number
   /** `open`, `done`, `dead` or `cancelled` for a job of a queue, `published` for a message of a topic, or `skipped`. */
   readonly outcome: RunOutcome
+  /** Why it was skipped. Missing: it was not, or that is not known. */
+  readonly skipReason?: SkipReason
   /** When its job ended; null: it has none, or that is open. */
   readonly endedAt: number | null
   /** Offset of its message; null: it was skipped. */
@@ -101,9 +105,12 @@ const SETTINGS: Shapes<ScheduleSettings> = {
 
 const RUN = object<ScheduleRunInfo>({
   dueAt: count('When it was due, ms since 1970.'),
-  outcome: literal(
-    RUN_OUTCOMES,
-    'The first four are for a job of a queue. `published`: a message of a topic. `skipped`: left out by `skipWhileOpen` or `missed`.',
+  outcome: literal(RUN_OUTCOMES, 'The first four are for a job of a queue. `published`: a message of a topic.'),
+  skipReason: optional(
+    literal(
+      SKIP_REASONS,
+      'Why it was skipped. `unfinished`: by `skipWhileOpen`. `missed`: by `missed`. `noWorker`: the last job still waited for a worker.',
+    ),
   ),
   endedAt: nullable(count('When its job finished, ms since 1970; null if there is no finished job.')),
   offset: nullable(count('Offset of its message; null: it was skipped.')),

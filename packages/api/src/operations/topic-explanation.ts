@@ -41,7 +41,7 @@ export interface TopicReader extends ReaderName, Backlog {
 
 /** A group or subscription that does not get a topic, and is probably meant to. */
 export interface NearMatch extends ReaderName {
-  /** `case`, `slash`, `wildcard`, `typo`, `permission` or `queue`. Later releases may add some. */
+  /** `case`, `slash`, `wildcard`, `space`, `dots`, `typo`, `short`, `permission` or `queue`. More may come. */
   readonly reasons: readonly string[]
 }
 
@@ -104,7 +104,10 @@ const READER = object<TopicReader>({
 
 const NEAR_MATCH = object<NearMatch>({
   ...READER_NAME,
-  reasons: list(string(), '`case`, `slash`, `wildcard`, `typo`, `permission` or `queue`. Later releases may add some.'),
+  reasons: list(
+    string(),
+    '`case`, `slash`, `wildcard`, `space`, `dots`, `typo`, `short`, `permission` or `queue`. Later releases may add some.',
+  ),
 })
 
 const NEAR_TOPIC = object<NearTopic>({

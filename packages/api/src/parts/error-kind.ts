@@ -5,11 +5,25 @@ const CAUSED_BY = '; caused by '
 
 const UUID = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/gi
 const MAIL_ADDRESS = /[\w.+-]{1,64}@[\w-]+(?:\.[\w-]+)*/g
-const IPV6_ADDRESS = /(?<![\w:])\[?(?:[\da-f]{0,4}:){2,7}[\da-f]{1,4}\b\]?/gi
 const DAY_OR_MONTH = /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g
 const UNIT = String.raw` ?(?:[mnµ]?s|(?:milli)?sec(?:ond)?s?|min(?:ute)?s?|hours?|days?|bytes?|[kmg]i?b)\b`
 const STARTS_WITH_UNIT = new RegExp(`^${UNIT}`, 'i')
 const AMOUNT = new RegExp(`#${UNIT}`, 'gi')
+
+const HOSTS = [
+  String.raw`\d{1,3}(?:\.\d{1,3}){3}`,
+  // IPv6. A time of day has neither a double colon nor so many parts.
+  String.raw`\[?(?:[\da-f:]*::[\da-f:]*|(?:[\da-f]{1,4}:){7})[\da-f]\w*\]?`,
+  String.raw`(?:[\w-]+\.)+(?:com|net|org|io|dev|cloud|internal|local|svc|example)\b`,
+  String.raw`(?:[\w-]+\.){2,}[a-z]+(?=:\d)`,
+  'localhost',
+  // Other names look like ids, so only the text before them tells.
+  String.raw`(?<=://|\b(?:ENOTFOUND|EAI_AGAIN|E(?:CONN|HOST)\w+|ETIMEDOUT|host(?:name)?|port|server|tcp|connect(?:ing|ion)? to)["':= ]{1,3})\w[\w.-]*`,
+]
+/** A host with its port, or else a word. The port before `->` is the client's, which changes with each connection. */
+const HOST_OR_WORD = new RegExp(String.raw`((?:${HOSTS.join('|')})(?::\d+\b(?!->))?)|\w+(?:-\w+)*`, 'gi')
+/** The name of a service or a region: `S3`, `ec2-api`, `us-east-1`. */
+const SHORT_NAME = /^(?:[a-z]{1,3}\d{1,2}[a-z]?(?:-[a-z]+)*|[a-z]{2}-[a-z]+-\d)$/i
 
 /** Text after which a short word with digits is the code of the error: `status 503`, `"code":"P2002"`. */
 const BEFORE_CODE =
@@ -19,8 +33,8 @@ const BEFORE_STATUS =
   /(?:^|(?:error|exception|failed|returned|responded|response|answered|replied|rejected|got|received|api)(?: with)?:? |[([]|(?:https?:\/| )\/\S*:? |-> )$/i
 
 /**
- * An error's text with `#` in place of the parts that change from message to message: ids, addresses, times and
- * amounts. Status and error codes stay. Errors of one kind have the same result.
+ * An error's text with `#` in place of the parts that change from message to message: ids, mail addresses, times
+ * and amounts. Hosts, ports, short names and codes stay. Errors of one kind have the same result.
  *
  *     order 7 failed with status 503 after 1.5s  ->  order # failed with status 503 after #
  *
@@ -39,9 +53,9 @@ function patternOf(error: string, lengthMax: number): string {
     .replace(/\p{Surrogate}/gu, '')
     .replace(UUID, '#')
     .replace(MAIL_ADDRESS, '#')
-    .replace(IPV6_ADDRESS, '#')
     .replace(DAY_OR_MONTH, '#')
-    .replace(/\w+(?:-\w+)*/g, (word, at: number, text: string) => {
+    .replace(HOST_OR_WORD, (word, host: string | undefined, at: number, text: string) => {
+      if (host !== undefined || SHORT_NAME.test(word)) return word
       if (!isVariable(word) || isCode(word, text.slice(0, at), text.slice(at + word.length))) return word
       // `order-7` and `invoice-7` name different things.
       return `${/^[a-z]+[-_](?=\d+$)/.exec(word)?.[0] ?? ''}#`

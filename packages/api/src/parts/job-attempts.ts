@@ -1,5 +1,5 @@
 import type { FailureDetails } from '@gomq/protocol'
-import { workerText } from '@gomq/protocol'
+import { JOB_SUSPENDED_RUNS_MAX, workerText } from '@gomq/protocol'
 import type { JobInfo } from './job-info.js'
 
 /** All that is known of one attempt, or of its part up to a suspension. Times are in ms since 1970. */
@@ -13,12 +13,56 @@ export interface JobAttempt {
   /** Null: it has not failed. */
   readonly error: string | null
   readonly hasSuspended?: true
+  /** It stands for any number of runs that the broker has not kept, and has only their log lines. */
+  readonly isLeftOut?: true
   readonly details?: FailureDetails | undefined
   readonly logs: { readonly at: number; readonly text: string }[]
 }
 
 /** Joins the failures, suspensions, last run and log lines of a job into its attempts, the oldest first. */
 export function attemptsOf(job: JobInfo): JobAttempt[] {
+  const runs = keptRunsOf(job)
+  /** What is left out before each run, and after the last. */
+  const gaps = Array.from({ length: runs.length + 1 }, (): JobAttempt[] => [])
+  for (const { attempt, at, text } of job.logs ?? []) {
+    const own = runs.find(
+      (run) => run.attempt === attempt && (run.startedAt ?? at) <= at && at <= (run.finishedAt ?? at),
+    )
+    const gap = gaps[runs.findLastIndex(({ finishedAt }) => finishedAt !== null && finishedAt <= at) + 1]!
+    if (own === undefined && gap.at(-1)?.attempt !== attempt) gap.push(leftOut(attempt))
+    const { logs } = own ?? gap.at(-1)!
+    logs.push({ at, text })
+  }
+  return gaps.flatMap((gap, index) => {
+    const run = runs[index]
+    if (run === undefined) return gap
+    // A job in a list has no history, so nothing is left out of it.
+    const hasNote = gap.length === 0 && job.failures !== undefined && mayFollowGap(job, run, runs[index - 1])
+    return hasNote ? [leftOut(run.attempt), run] : [...gap, run]
+  })
+}
+
+/** The note for an entry with `isLeftOut`. */
+export function leftOutText({ logs }: JobAttempt): string {
+  return logs.length === 0 ? 'runs may be left out here' : 'runs are left out here, apart from their log'
+}
+
+function leftOut(attempt: number): JobAttempt {
+  return { attempt, worker: null, startedAt: null, finishedAt: null, error: null, isLeftOut: true, logs: [] }
+}
+
+/** Whether a number of an attempt is missing before a run, or the job had no room to keep a suspension. */
+function mayFollowGap(
+  { logs = [], suspensions = [] }: JobInfo,
+  run: JobAttempt,
+  before: JobAttempt | undefined,
+): boolean {
+  if (run.attempt > 1) return run.attempt > (before === undefined || before.hasSuspended ? 1 : before.attempt + 1)
+  if (run.hasSuspended || suspensions.length === 0 || before === undefined) return false
+  return [...logs, ...suspensions].filter(({ at }) => at <= before.finishedAt!).length >= JOB_SUSPENDED_RUNS_MAX
+}
+
+function keptRunsOf(job: JobInfo): JobAttempt[] {
   const failed = (job.failures ?? []).map(
     ({ attempt, at, clientId, startedAt = null, error, details, ...process }): JobAttempt => ({
       attempt,
@@ -44,28 +88,17 @@ export function attemptsOf(job: JobInfo): JobAttempt[] {
   const attempts = [...suspended, ...failed].sort((a, b) => a.finishedAt! - b.finishedAt!)
   const { state, begunAt = null, worker } = job
   const last = attempts.at(-1)
-  // A job that was completed by hand has the number and the start of its last run, or the number 0.
-  const hasEnded = begunAt !== null && last?.startedAt === begunAt && last.attempt === job.attempt
-  const hasSucceeded = state === 'done' && job.attempt > 0 && !hasEnded
+  const hasSucceeded = state === 'done' && job.attempt > 0 && job.completedBy === undefined
+  const isCurrent = state === 'inWork' || hasSucceeded
   // A job that was postponed or cancelled while it ran has a start behind its last failure.
-  if (state === 'inWork' || hasSucceeded || (begunAt ?? 0) > (last?.finishedAt ?? 0))
-    attempts.push({
-      attempt:
-        state === 'inWork' || hasSucceeded
-          ? job.attempt
-          : Math.max(job.attempt, last?.hasSuspended ? 1 : (last?.attempt ?? 0) + 1),
-      worker: worker ? workerText(worker, job) : null,
-      startedAt: begunAt,
-      finishedAt: hasSucceeded ? job.at : null,
-      error: null,
-      logs: [],
-    })
-  const forgotten: JobAttempt[] = []
-  for (const { attempt, at, text } of job.logs ?? []) {
-    const same = [...forgotten, ...attempts].filter((each) => each.attempt === attempt)
-    const own = same.find(({ finishedAt }) => at <= (finishedAt ?? at)) ?? same.at(-1)
-    if (own !== undefined) own.logs.push({ at, text })
-    else forgotten.push({ attempt, worker: null, startedAt: null, finishedAt: null, error: null, logs: [{ at, text }] })
-  }
-  return [...forgotten, ...attempts]
+  if (!isCurrent && (begunAt ?? 0) <= (last?.finishedAt ?? 0)) return attempts
+  attempts.push({
+    attempt: (!isCurrent && job.startedAttempt) || job.attempt,
+    worker: worker ? workerText(worker, job) : null,
+    startedAt: begunAt,
+    finishedAt: hasSucceeded ? job.at : null,
+    error: null,
+    logs: [],
+  })
+  return attempts
 }

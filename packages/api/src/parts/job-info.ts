@@ -45,6 +45,8 @@ export interface JobInfo extends WorkerProcess {
   readonly addedAt?: number
   /** When its running or last attempt began, ms since 1970. */
   readonly begunAt?: number | null
+  /** The number of that attempt, if `attempt` is another: a suspension, a postponement or a retry has changed it. */
+  readonly startedAttempt?: number
   /** The client id of that attempt's worker; also null if you may not administer the job. */
   readonly worker?: string | null
   /** What its handler has last reported, in any state. */
@@ -53,10 +55,14 @@ export interface JobInfo extends WorkerProcess {
   readonly length?: number
   /** The same for `result`. */
   readonly resultLength?: number
-  /** Duration of the running attempt, or of the last attempt of a job that is done or dead; otherwise null. */
+  /** Duration of the running attempt, or of the attempt that has made the job done or dead; otherwise null. */
   readonly durationMs?: number | null
   /** Who has cancelled it; null if nobody has, or you may not administer the job. */
   readonly cancelledBy?: string | null
+  /** Set if it was completed by hand: by whom; null if that is not known, or you may not administer the job. */
+  readonly completedBy?: string | null
+  /** Set while it is blocked: the number of the children that it waits for. */
+  readonly blockingChildren?: number
   /** Set while the handler of a cancelled job still runs. */
   readonly isStopping?: boolean
   /** Whether you may retry, run, cancel and remove it. */
@@ -112,6 +118,7 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
   headers: MESSAGE_SHAPES.headers,
   addedAt: optional(integer('When it was enqueued, ms since 1970.')),
   begunAt: optional(nullable(count('When its running or last attempt started, ms since 1970.'))),
+  startedAttempt: optional(count('The number of that attempt, if `attempt` is another.')),
   worker: optional(nullable(string("The client id of that attempt's worker, if you may administer the job."))),
   ...PROCESS_SHAPES,
   lastProgress: optional<unknown>({ schema: { description: 'What its handler has last reported, in any state.' } }),
@@ -119,7 +126,7 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
   resultLength: optional(count('The same for `result`.')),
   durationMs: optional(
     nullable(
-      count('Milliseconds of the running attempt so far, or of the last attempt of a job that is done or dead.'),
+      count('Milliseconds of the running attempt so far, or of the attempt that has made the job done or dead.'),
     ),
   ),
   cancelledBy: optional(
@@ -127,6 +134,12 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
       string('The user or client that has cancelled it; null if nobody has, or you may not administer the job.'),
     ),
   ),
+  completedBy: optional(
+    nullable(
+      string('Set if it was completed by hand: by whom; null if that is not known, or you may not administer the job.'),
+    ),
+  ),
+  blockingChildren: optional(count('Set while it is blocked: the number of the children that it waits for.')),
   isStopping: optional(boolean('Set while the handler of a cancelled job still runs.')),
   mayChange: optional(boolean('Whether you may retry, run, cancel and remove it.')),
   failures: FAILURES,

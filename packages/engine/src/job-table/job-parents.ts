@@ -210,6 +210,13 @@ export class JobParents {
     return this.failedChildOf(job.rowId) !== undefined || hasChild(parent, (child) => !hasEnded(child))
   }
 
+  /** Number of the children that a job waits for: those that have not ended, and failed ones that need a retry. */
+  countBlocking(job: Job): number {
+    const parent = this.#parents.get(job.rowId)
+    const failed = this.willFail(job) ? undefined : parent?.failed
+    return new Set(parent?.wait.after.filter((child) => failed?.has(child) || !this.#hasEnded(child))).size
+  }
+
   #hasMovingChild(parent: Parent, hasEnded: (child: number) => boolean): boolean {
     return hasChild(parent, (child) => !hasEnded(child) && !this.isStalled(child))
   }

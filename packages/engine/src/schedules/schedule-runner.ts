@@ -393,8 +393,11 @@ export class ScheduleRunner {
       const nextMs = times.next(dueMs, isEach ? dueMs : endMs)
       this.#catchUp.handleRun(name, nextMs, nowMs)
       const next = { lastMs: dueMs, nextMs }
-      if (isOpen || this.#catchUp.isDropped(settings, dueMs, endMs) || this.#awaitsWorker(schedule, dueMs, nowMs))
-        this.#append({ kind: 'scheduleRun', name, ...progressOf(schedule), ...next }, nowMs)
+      const skipReason =
+        (isOpen && 'unfinished') ||
+        (this.#catchUp.isDropped(settings, dueMs, endMs) && 'missed') ||
+        (this.#awaitsWorker(schedule, dueMs, nowMs) && 'noWorker')
+      if (skipReason) this.#append({ kind: 'scheduleRun', name, ...progressOf(schedule), ...next, skipReason }, nowMs)
       else {
         const run = { name, dueMs, firstMs: settings.missed === 'skip' ? dueMs : firstMs }
         this.#publish(schedule, run, runCount === undefined ? next : { ...next, runCount: runCount + 1 }, nowMs)

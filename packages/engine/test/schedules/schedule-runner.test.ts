@@ -179,6 +179,7 @@ test.each([
   expect(b.runMinutes()).toEqual(hours.map((hour) => 60 * hour))
   const since = missed === 'last' ? new Date(START_MS + HOUR_MS).toISOString() : undefined
   expect(b.runs()[0]?.headers['schedule-missed-since']).toBe(since)
+  expect(b.state.schedules.runs.of('s')[0]!.skipReason).toBe(missed === 'skip' ? 'missed' : undefined)
   b.pass(HOUR_MS)
   expect(b.runMinutes().at(-1)).toBe(240)
 })
@@ -195,6 +196,9 @@ test.each([
   b.command(({ schedules }, nowMs) => schedules.put(wanted, undefined, anywhere, nowMs))
   b.pass(5500)
   expect(b.state.jobs.openCount).toBe(jobs)
+  expect(b.state.schedules.runs.of('s').flatMap(({ skipReason }) => skipReason ?? [])).toEqual(
+    Array(5 - jobs).fill('noWorker'),
+  )
 })
 
 test.each([false, true])(

@@ -62,7 +62,7 @@ describe('control records', () => {
 
   test('keep who has cancelled a job', () => {
     const step = { stage: 'cancelled', offset: 812, atMs: 1_700_000_000_000, attempt: 0, detail: 0 } as const
-    const changes = ['ann', undefined, 'bob', 'ann'].map((cancelledBy, rowId) => ({ ...step, rowId, cancelledBy }))
+    const changes = ['ann', undefined, 'bob', 'ann'].map((endedBy, rowId) => ({ ...step, rowId, endedBy }))
     const record: ControlRecord = { kind: 'jobsChanged', changes }
     golden.expectBytes('control-jobsChanged-cancellers', encodeControlBatch([record], 1_700_000_000_000, crc32))
     expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-jobsChanged-cancellers')))).toEqual([record])

@@ -86,6 +86,9 @@ export const JOB_STEPS_MAX = 10_000
 /** The most lines that the log of a job keeps: the newest. The broker has the place of each in memory. */
 export const JOB_LOG_LINES_MAX = 200
 
+/** A job keeps its first run that suspends, and later ones until these and the lines of its log are so many. */
+export const JOB_SUSPENDED_RUNS_MAX = 10
+
 /** The most characters in a line of a job's log. A longer line is cut. */
 export const JOB_LOG_LINE_LENGTH_MAX = 1_000
 

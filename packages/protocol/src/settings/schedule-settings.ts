@@ -184,6 +184,12 @@ export const RUN_OUTCOMES = ['open', 'done', 'dead', 'cancelled', 'published', '
 /** `open`, `done`, `dead` or `cancelled` for a job of a queue, `published` for a message of a topic, or `skipped`. */
 export type RunOutcome = (typeof RUN_OUTCOMES)[number]
 
+/** Why a run of a schedule is skipped. The order gives their numbers on disk. */
+export const SKIP_REASONS = ['unfinished', 'missed', 'noWorker'] as const
+
+/** `unfinished`: by `skipWhileOpen`. `missed`: by `missed`. `noWorker`: the last job still waited for a worker. */
+export type SkipReason = (typeof SKIP_REASONS)[number]
+
 /** The parts of a schedule that can be pinned. `times` is `cron`, `timeZone`, `everyMs` and `spreadMs`. */
 export const SCHEDULE_PARTS = ['times', 'missed', 'skipWhileOpen', 'startAt', 'endAt', 'maxRuns', 'message'] as const
 

@@ -2,10 +2,10 @@ import { editDistance } from '../text/edit-distance.js'
 import { topicMatches } from './topic-name.js'
 
 /**
- * Why a filter misses a topic that it probably means: letter case, an outer slash, another broker's wildcard, or one
- * misspelt level.
+ * Why a filter misses a topic that it probably means: letter case, an outer slash, another broker's wildcard, a space
+ * around a level, dots in place of slashes, one misspelt level, or a missing last level.
  */
-export type FilterMistake = 'case' | 'slash' | 'wildcard' | 'typo'
+export type FilterMistake = 'case' | 'slash' | 'wildcard' | 'space' | 'dots' | 'typo' | 'short'
 
 /** Shorter levels, such as `eu` and `es`, differ on purpose. Longer ones are ids, and costly to compare. */
 const [WORD_LENGTH_MIN, WORD_LENGTH_MAX] = [4, 24]
@@ -17,6 +17,9 @@ const COMBINATIONS: readonly (readonly FilterMistake[])[] = [
   ['case'],
   ['slash'],
   ['wildcard'],
+  ['space'],
+  ['dots'],
+  ['case', 'dots'],
   ['case', 'slash'],
   ['case', 'wildcard'],
   ['slash', 'wildcard'],
@@ -24,15 +27,26 @@ const COMBINATIONS: readonly (readonly FilterMistake[])[] = [
   ['typo'],
   ['case', 'typo'],
   ['slash', 'typo'],
+  ['short'],
 ]
+
+/** For the mistakes that either side may have: a filter or a topic without the difference. */
+const WITHOUT: { readonly [Mistake in FilterMistake]?: (text: string) => string } = {
+  case: (text) => text.toLowerCase(),
+  slash: (text) => text.replace(/^\/|\/$/g, ''),
+  space: (text) =>
+    text
+      .split('/')
+      .map((level) => level.trim())
+      .join('/'),
+  dots: (text) => text.replaceAll('.', '/'),
+}
 
 /** The fewest mistakes that explain why a filter does not match a topic; undefined if they cannot explain it. */
 export function mistakesOf(filter: string, topic: string): readonly FilterMistake[] | undefined {
   const matchesDespite = (mistakes: readonly FilterMistake[]) => {
-    const plain = (text: string) => {
-      const rest = mistakes.includes('slash') ? text.replace(/^\/|\/$/g, '') : text
-      return mistakes.includes('case') ? rest.toLowerCase() : rest
-    }
+    const plain = (text: string) => mistakes.reduce((rest, mistake) => WITHOUT[mistake]?.(rest) ?? rest, text)
+    if (mistakes.includes('short')) return !filter.endsWith('#') && topicMatches(`${filter}/+`, topic)
     if (mistakes.includes('typo')) return matchesDespiteTypo(plain(filter), plain(topic))
     if (!mistakes.includes('wildcard')) return topicMatches(plain(filter), plain(topic))
     return withOwnWildcards(filter) !== undefined && matchesElsewhere(plain(filter), plain(topic))

@@ -65,7 +65,7 @@ export function withChangeKey(route: Route): Route {
 export function describeKeys(broker: Broker, routes: readonly Route[], reply: FastifyReply): FastifyReply {
   // Only the leader knows which answers it keeps.
   if (broker.state !== 'serving')
-    return sendProblem(reply, 'NO_LEADER', 'no broker leads at the moment; try again in a moment')
+    return sendProblem(reply, 'NO_LEADER', 'no leader takes clients at the moment; try again in a moment')
   const keyed = routes.filter(hasChangeKey).map(({ method }) => method)
   if (broker.hasLostAnswers) reply.header(KEYS_SINCE_HEADER, broker.cluster.epoch)
   return reply.code(204).header(KEYED_METHODS_HEADER, keyed.join(', ')).send()

@@ -109,7 +109,7 @@ export function leaderProxy(
     }
     if (leader === undefined) return void hold()
     const hops = Number(request.headers[HOPS_HEADER] ?? 0)
-    if (!(hops < HOPS_MAX)) return void hold('no broker leads at the moment')
+    if (!(hops < HOPS_MAX)) return void hold('no leader takes clients at the moment')
     const forwarded = forward(request, leader.addresses.http, agent, {
       ...clients.headersFor(request),
       [HOPS_HEADER]: String(hops + 1),

@@ -188,9 +188,10 @@ function listedJson(broker: Broker, schedule: Schedule, requester: Requester): S
 /** Only lists have them: the answer to a change is stored before its own run is among them. */
 function lastRunsOf(broker: Broker, { name, message }: Schedule, requester: Requester) {
   const seesJobs = requester.maySee(topicOf(message))
-  return broker.listing.scheduleRuns(name).map(({ dueMs, outcome, endedMs, offset, jobId }) => ({
+  return broker.listing.scheduleRuns(name).map(({ dueMs, outcome, endedMs, offset, jobId, skipReason }) => ({
     dueAt: dueMs,
     outcome,
+    ...(skipReason && { skipReason }),
     endedAt: endedMs && Math.floor(endedMs),
     offset,
     jobId: (seesJobs && jobId) || null,

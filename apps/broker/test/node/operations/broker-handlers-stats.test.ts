@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { StatsRecorder } from '../../../src/node/http/operating/stats-recorder.js'
 import { startBroker } from '../../harness/broker-process.js'
 import { get, publish } from '../../harness/http-client.js'
+import { scene } from '../../harness/queue-scene.js'
 
 test('the broker remembers its load, and how far groups were behind', async () => {
   const { broker, http } = await startBroker()
@@ -20,6 +21,15 @@ test('the broker remembers its load, and how far groups were behind', async () =
   expect(Math.max(...series.publishedPerSec.slice(1).map(Number))).toBeGreaterThan(0)
   expect(series.diskFreeBytes.at(-1)).toBeGreaterThan(0)
   expect(times.at(-1)).toBeLessThanOrEqual(Date.now() + 1)
+})
+
+test('the first sample of a new queue has what it has done until then', async () => {
+  const { broker, fail } = await scene()
+  const recorder = new StatsRecorder(broker.broker)
+  onTestFinished(() => recorder.close())
+  await fail('dead', 'no')
+  recorder.measure()
+  await expect.poll(() => recorder.history.groups.of('$queues/q').series.failedPerSec[0]).toBeGreaterThan(0)
 })
 
 test('GET /v1/stats returns the last quarter of an hour, or the last day', async () => {

@@ -1,9 +1,11 @@
-import { attemptsOf, type JobInfo } from '@gomq/api'
+import { attemptsOf, type JobInfo, leftOutText } from '@gomq/api'
 import { timeText } from '../../output/format.js'
 
 /** Each attempt of a job, with its worker, its log lines and its error. */
 export function* attemptLines(job: JobInfo): Generator<string> {
-  for (const { attempt, worker, startedAt, finishedAt, error, details, logs, hasSuspended } of attemptsOf(job)) {
+  for (const each of attemptsOf(job)) {
+    const { attempt, worker, startedAt, finishedAt, error, details, logs, hasSuspended } = each
+    if (each.isLeftOut) yield `  (${leftOutText(each)})`
     const head = `  attempt ${attempt}`
     if ((startedAt ?? worker) !== null)
       yield `${head} started${startedAt === null ? '' : ` ${timeText(startedAt)}`}${worker ? `: ${worker}` : ''}`

@@ -1,4 +1,4 @@
-import { durationText, type ScheduleDetails, type ScheduleFilter } from '@gomq/api'
+import { durationText, runText, type ScheduleDetails, type ScheduleFilter } from '@gomq/api'
 import { GomqError } from '@gomq/client'
 import { ignoredChange, scheduleOfQueue } from '@gomq/protocol'
 import { type Command, Option } from 'commander'
@@ -197,7 +197,7 @@ function whenText({ cron, timeZone, everyMs, spreadMs }: ScheduleDetails): strin
 /** Such as `dead, 9 done`. */
 function outcomesText(runs: ScheduleDetails['lastRuns'] = []): string | undefined {
   const rows: { readonly outcome: string; count: number }[] = []
-  for (const outcome of runs.map((run) => (run.outcome === 'open' ? 'unfinished' : run.outcome)))
+  for (const outcome of runs.map(runText))
     if (rows.at(-1)?.outcome === outcome) rows.at(-1)!.count++
     else rows.push({ outcome, count: 1 })
   return rows.map(({ outcome, count }) => (count === 1 ? outcome : `${count} ${outcome}`)).join(', ') || undefined

@@ -17,6 +17,7 @@ import {
   type TopicReader,
   topicFacts,
   topicNotes,
+  topicText,
 } from '@gomq/api'
 import type { Command } from 'commander'
 import { printable } from '../../output/format.js'
@@ -35,7 +36,7 @@ const WORDS: AmountWords = {
 
 const READER_COLUMNS: Columns<TopicReader> = [
   ['READER', readerText],
-  ['FILTER', ({ filter }) => filter],
+  ['FILTER', ({ filter }) => topicText(filter)],
   ['STATE', (reader) => readerStateText(reader, WORDS)],
   ['LAG', lagCell],
   ['UNACKED', ({ unacked }) => unacked],
@@ -44,7 +45,7 @@ const READER_COLUMNS: Columns<TopicReader> = [
 
 const NEAR_COLUMNS: Columns<NearMatch> = [
   ['NEAR MATCH', readerText],
-  ['FILTER', ({ filter }) => filter],
+  ['FILTER', ({ filter }) => topicText(filter)],
   ['WHY NOT', nearMatchText],
 ]
 
@@ -54,7 +55,7 @@ const PUBLISHER_COLUMNS: Columns<TopicPublisher> = [
 ]
 
 const NEAR_TOPIC_COLUMNS: Columns<NearTopic> = [
-  ['SIMILAR TOPIC', ({ topic }) => topic],
+  ['SIMILAR TOPIC', ({ topic }) => topicText(topic)],
   ['DIFFERENCE', nearTopicText],
   ['PUBLISHER', ({ publishers }) => publisherText(publishers[0]!)],
   ['LAST', ({ lastAt }) => timeCell(lastAt)],

@@ -116,6 +116,10 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
   const command = (verb: string, what: string) => `  gomqctl groups ${verb} ${shellWord(name)} ${what}`
   // The error of the last attempt is shown with the state.
   const earlier = error?.startsWith(failures.at(-1)?.error ?? '') ? failures.slice(0, -1) : failures
+  if (group.isUndeliverable && state !== 'ahead') {
+    yield `group ${name}: not delivered again, because it is gone`
+    return yield* failureLines(failures, nowMs)
+  }
   switch (state) {
     case 'done':
       yield `group ${name}: done${gone !== null && failures.length === 0 ? ', unless it was gone before' : ''}`
@@ -156,15 +160,15 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
       else yield `${command('redrive', `${offset}`)}   delivers it again`
       break
     default:
-      if (gone === null && group.waitsForJob !== undefined) {
+      if (!group.isUndeliverable && group.waitsForJob !== undefined) {
         yield `group ${name}: waits for ${group.waitsForJob === 'name' ? 'another job with its unique name' : 'a child that was redriven'}`
         break
       }
-      if (gone === null && group.waitsFor !== undefined) {
+      if (!group.isUndeliverable && group.waitsFor !== undefined) {
         yield `group ${name}: waits for the earlier message ${group.waitsFor}, which has the same key`
         break
       }
-      yield `group ${name}: ${state === 'returned' && group.tenant ? 'waits for its turn' : state === 'returned' ? 'came back from a consumer, the next free one gets it' : gone === null ? 'not delivered yet' : 'not delivered'}`
+      yield `group ${name}: ${state === 'returned' && group.tenant ? 'waits for its turn' : state === 'returned' ? 'not finished yet, the next free consumer gets it' : gone === null ? 'not delivered yet' : 'not delivered'}`
   }
   const hold =
     group.tenant?.waitsFor === 'key'

@@ -1,4 +1,4 @@
-import { type Offset, topicMatches } from '@gomq/protocol'
+import { laneOf, type Offset, topicMatches } from '@gomq/protocol'
 import { isWithin } from '../../collections/flat-ranges.js'
 import type { JobPort } from '../../job-table/job-port.js'
 import type { MessageKey } from '../../records/message-key.js'
@@ -50,7 +50,7 @@ export function messageStatus(
   const { state, group, coordinator, nowMs } = now
   const { missed, policies } = state
   if (group.dead.has(offset)) return { state: 'dead' }
-  if (state.completions.has(offset)) return { state: 'done' }
+  if (state.completions.has(offset) && laneOf(topic) === group.name) return { state: 'done' }
   const job = jobs.of(group.name).storedAt(offset)
   if (job?.stage === 'cancelled') return job.isMissed ? { state: 'missed' } : { state: 'cancelled', atMs: job.atMs }
   const barred = state.cancelled.of(group.name)

@@ -1,4 +1,12 @@
-import { BLOCKED_DUE_MS, GomqError, queueOf, refuse, type SuspensionTerms, shown } from '@gomq/protocol'
+import {
+  BLOCKED_DUE_MS,
+  GomqError,
+  JOB_SUSPENDED_RUNS_MAX,
+  queueOf,
+  refuse,
+  type SuspensionTerms,
+  shown,
+} from '@gomq/protocol'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../context/engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
@@ -22,9 +30,6 @@ import { checkWaitingSteps, keptChildrenOf, recordsOfSteps, withSteps } from './
 
 /** A job goes to the back from its third poll on, as it does from its third postponement on. */
 const POLLS_TO_BACK = 3
-
-/** A job keeps its first run that suspends, and later ones until its log has so many entries. */
-const RUNS_KEPT_MAX = 10
 
 /** Most jobs of a cycle that its error names. */
 const NAMED_MAX = 8
@@ -127,7 +132,7 @@ export class JobSuspender {
     const { jobs, reserve, delivery } = this.#context
     const { rowId } = job
     const run = jobs.runs.of(rowId)
-    const isKept = !jobs.stored.suspensions.has(rowId) || jobs.stored.linesOf(rowId).length < RUNS_KEPT_MAX
+    const isKept = !jobs.stored.suspensions.has(rowId) || jobs.stored.linesOf(rowId).length < JOB_SUSPENDED_RUNS_MAX
     if (run !== undefined && isKept && reserve.diskFullError === undefined && jobs.watcher.admitHistory(job, 1))
       jobs.results.addSuspendedRun(job, run, delivery.nowMs)
   }

@@ -15,7 +15,7 @@ import type { GroupPort } from '../../groups/group-port.js'
 import { type JobLine, lineIn } from '../../job-table/job-results.js'
 import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../../limits.js'
 import { headerOf, storedRecord } from '../../records/stored-record.js'
-import { type Job, NO_DETAIL } from '../../state/jobs/job.js'
+import { NO_DETAIL } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { ChildErrors } from './child-errors.js'
@@ -36,6 +36,12 @@ export interface Report {
 export interface JobDetails extends DescribedJob {
   /** Null: nobody has asked for it, or the user may not know who. */
   readonly cancelledBy: string | null
+  /** The number of the attempt that began at `startedMs`; undefined: there is none. */
+  readonly startedAttempt: number | undefined
+  /** Undefined: it was not completed by hand. Null: the user may not know by whom, or that is not stored. */
+  readonly completedBy: string | null | undefined
+  /** Number of the children that it waits for; undefined: it is not blocked. */
+  readonly blockingChildren: number | undefined
   readonly mayChange: boolean
   /** Whether it is cancelled, and its handler has not ended. */
   readonly isStopping: boolean
@@ -189,13 +195,15 @@ export class JobReports {
   }
 
   /** What {@link describe} knows without the log. */
-  #knownOf(principal: Principal, { rowId, offset, name, attributes, stage, cancelledBy }: Job) {
+  #knownOf(principal: Principal, job: JobRow) {
+    const { rowId, offset, name, attributes, stage, endedBy } = job
     const { state, jobs } = this.#context
     const { member, isStarted } = this.#groups.of(attributes.group).holderOf(offset)
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
     const taken = member !== undefined && !member.reportsStarts && isStarted && member.heldFrom(offset, 1)[0]
     const run = taken
       ? {
+          attempt: job.attempt,
           startedMs: taken.sinceMs,
           worker: partsOfSessionKey(member.connection.clientId).clientId,
           process: member.process,
@@ -203,15 +211,21 @@ export class JobReports {
       : jobs.runs.of(rowId)
     const seesClients = principal.isMonitor || principal.mayManage([attributes.topic])
     const settings = state.groups.get(attributes.group)?.settings
+    const ender = (seesClients && endedBy) || null
+    // Releases up to 0.13.0 have not stored who completes a job.
+    const isCompleted = stage === 'done' && (endedBy !== undefined || state.completions.has(rowId))
     return {
       name: name ?? null,
       maxAttempts:
         jobTraitsOf(jobs.topicInForce(attributes)).maxAttempts ??
         (settings && attemptsMaxOf(attributes.group, settings)),
       startedMs: run === undefined ? null : Math.floor(run.startedMs),
+      startedAttempt: run?.attempt,
       worker: run !== undefined && seesClients ? run.worker : null,
       process: seesClients ? run?.process : undefined,
-      cancelledBy: (seesClients && cancelledBy) || null,
+      cancelledBy: stage === 'cancelled' ? ender : null,
+      completedBy: isCompleted ? ender : undefined,
+      blockingChildren: job.state === 'blocked' ? jobs.parents.countBlocking(job) : undefined,
       isStopping: stage === 'cancelled' && member !== undefined && isStarted,
       mayChange: mayChangeJob(principal, attributes),
       progress: jobs.runs.progressOf(rowId)?.value ?? state.jobs.runs.progressOf(rowId) ?? null,

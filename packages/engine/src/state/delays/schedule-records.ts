@@ -1,4 +1,10 @@
-import { fromScheduleFields, type ScheduleSettings, toScheduleFields } from '@gomq/protocol'
+import {
+  fromScheduleFields,
+  type ScheduleSettings,
+  SKIP_REASONS,
+  type SkipReason,
+  toScheduleFields,
+} from '@gomq/protocol'
 import type { RecordFormats } from '../feature.js'
 import { fromPinField, pinField, type SchedulePin } from './schedule-pin.js'
 
@@ -42,6 +48,8 @@ export type ScheduleRecord =
       readonly name: string
       /** Offsets of earlier runs that are still open. They are the last to leave `Schedule.runOffsets`. */
       readonly openOffsets?: readonly number[]
+      /** Missing: the run was not skipped, or a release up to 0.13.0 has skipped it. */
+      readonly skipReason?: SkipReason | undefined
     } & ScheduleProgress)
   | { readonly kind: 'removeSchedule'; readonly name: string }
 
@@ -78,13 +86,17 @@ export const SCHEDULE_RECORDS: RecordFormats<ScheduleRecord> = {
     toBody: (record) => [
       record.name,
       progressFields(record),
-      ...(record.openOffsets === undefined ? [] : [record.openOffsets]),
+      ...(record.skipReason
+        ? [[], SKIP_REASONS.indexOf(record.skipReason)]
+        : record.openOffsets
+          ? [record.openOffsets]
+          : []),
     ],
-    fromBody: ([name, progress, openOffsets]) => ({
+    fromBody: ([name, progress, openOffsets, reason]) => ({
       kind: 'scheduleRun',
       name,
       ...progressOf(progress),
-      ...(openOffsets === undefined ? {} : { openOffsets }),
+      ...(reason !== undefined ? { skipReason: SKIP_REASONS[reason] } : openOffsets !== undefined && { openOffsets }),
     }),
   },
   removeSchedule: {

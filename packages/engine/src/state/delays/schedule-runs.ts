@@ -1,4 +1,4 @@
-import { isJobEnd, RUN_OUTCOMES, type RunOutcome } from '@gomq/protocol'
+import { isJobEnd, RUN_OUTCOMES, type RunOutcome, SKIP_REASONS, type SkipReason } from '@gomq/protocol'
 import { LAST_RUNS_MAX } from '../../limits.js'
 import type { SnapshotPart } from '../feature.js'
 import type { JobChange } from '../jobs/job-records.js'
@@ -14,16 +14,15 @@ export interface ScheduleRun {
   outcome: RunOutcome
   /** When its job ended; null: it has none, or that is open. */
   endedMs: number | null
+  skipReason?: SkipReason | undefined
 }
 
 /** The last runs of each schedule, and how their jobs ended. They decide nothing. Committed state. */
 export class ScheduleRuns {
-  readonly snapshot: SnapshotPart = {
-    kind: 160,
-    isSkippable: true,
-    entries: () => this.#rows(),
-    restore: (rows) => this.#restore(rows),
-  }
+  readonly snapshot: readonly SnapshotPart[] = [
+    { kind: 160, isSkippable: true, entries: () => this.#rows(), restore: (rows) => this.#restore(rows) },
+    { kind: 167, isSkippable: true, entries: () => this.#reasonRows(), restore: (rows) => this.#restoreReason(rows) },
+  ]
   readonly #byName = new Map<string, readonly ScheduleRun[]>()
   /** The same runs by the row id of their job, also after its end: a dead job may be retried. */
   readonly #byRowId = new Map<number, ScheduleRun>()
@@ -68,6 +67,17 @@ export class ScheduleRuns {
     for (const [name, runs] of this.#byName)
       for (const { at, dueMs, offset, outcome, endedMs } of runs)
         yield [name, at, dueMs, offset, RUN_OUTCOMES.indexOf(outcome), endedMs]
+  }
+
+  *#reasonRows(): Generator<Row> {
+    for (const [name, runs] of this.#byName)
+      for (const { at, skipReason } of runs) if (skipReason) yield [name, at, SKIP_REASONS.indexOf(skipReason)]
+  }
+
+  #restoreReason(rows: StateRows): void {
+    const [name, at, reason] = [rows.text(), rows.number(), SKIP_REASONS[rows.number()]]
+    const run = this.of(name).find((each) => each.at === at)
+    if (run !== undefined) run.skipReason = reason
   }
 
   #restore(rows: StateRows): void {

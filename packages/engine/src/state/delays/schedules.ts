@@ -54,7 +54,7 @@ export class Schedules implements Feature {
       restore: (rows) => this.restore(rows),
     },
     // After the schedules, so that a snapshot has every run whose record they would ignore.
-    this.runs.snapshot,
+    ...this.runs.snapshot,
   ]
   readonly #byName = new Map<string, Schedule>()
   readonly #names = new SortedNames()
@@ -109,20 +109,25 @@ export class Schedules implements Feature {
         this.#byName.delete(record.name)
         this.#unindex(known)
       } else {
-        const { kind: _, openOffsets, ...progress } = record
+        const { kind: _, openOffsets, skipReason, ...progress } = record
         const runOffsets = withRun(known.runOffsets, record.offset, openOffsets)
         this.#put({ ...known, ...progress, runOffsets, changedAt: offset })
-        this.#addRun(known, progress, offset)
+        this.#addRun(known, record, offset)
       }
     }
   }
 
   /** A record with no new message has skipped a run, unless it only corrects the times of the schedule. */
-  #addRun({ name, message, ...before }: Schedule, { lastMs, publishedMs, offset }: ScheduleProgress, at: number): void {
+  #addRun(
+    { name, message, ...before }: Schedule,
+    record: Extract<ScheduleRecord, { kind: 'scheduleRun' }>,
+    at: number,
+  ): void {
+    const { lastMs, publishedMs, offset, skipReason } = record
     const outcome = isOfQueue(topicOf(message)) ? 'open' : 'published'
     if (offset !== before.offset) this.runs.add(name, { at, dueMs: publishedMs!, offset, outcome, endedMs: null })
     else if (lastMs > before.lastMs)
-      this.runs.add(name, { at, dueMs: lastMs, offset: null, outcome: 'skipped', endedMs: null })
+      this.runs.add(name, { at, dueMs: lastMs, offset: null, outcome: 'skipped', endedMs: null, skipReason })
   }
 
   /** All schedules as rows for a snapshot. Reads the state while it is iterated. */

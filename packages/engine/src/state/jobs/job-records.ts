@@ -172,14 +172,13 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       for (const { rowId, stage, offset, atMs, attempt, detail } of changes)
         numbers.push(rowId, STAGES.indexOf(stage), offset, atMs, attempt, detail)
       const finishers = changes.map(({ finisher }) => finisher ?? 0)
-      if (changes.some(({ cancelledBy }) => cancelledBy !== undefined))
-        return [numbers, finishers, ...cancellersOf(changes)]
+      if (changes.some(({ endedBy }) => endedBy !== undefined)) return [numbers, finishers, ...endersOf(changes)]
       return finishers.some(Boolean) ? [numbers, finishers] : [numbers]
     },
     fromBody: ([body, more, names, places]) => {
       const numbers: readonly number[] = body
       const finishers: readonly number[] = more ?? []
-      const cancellers = (places as readonly number[] | undefined)?.map((place): string | undefined => names[place])
+      const enders = (places as readonly number[] | undefined)?.map((place): string | undefined => names[place])
       const changes: JobChange[] = []
       for (let i = 0; i < numbers.length; i += CHANGE_NUMBERS)
         changes.push({
@@ -190,7 +189,7 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
           attempt: numbers[i + 4]!,
           detail: numbers[i + 5]!,
           finisher: finishers[i / CHANGE_NUMBERS] || undefined,
-          cancelledBy: cancellers?.[i / CHANGE_NUMBERS],
+          endedBy: enders?.[i / CHANGE_NUMBERS],
         })
       return { kind: 'jobsChanged', changes }
     },
@@ -313,7 +312,7 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
 }
 
 /** Each name once, and for each change the index of its name, or -1. Earlier versions ignore both. */
-function cancellersOf(changes: readonly JobChange[]): [names: string[], places: number[]] {
-  const names = [...new Set(changes.flatMap(({ cancelledBy }) => cancelledBy ?? []))]
-  return [names, changes.map(({ cancelledBy }) => names.indexOf(cancelledBy!))]
+function endersOf(changes: readonly JobChange[]): [names: string[], places: number[]] {
+  const names = [...new Set(changes.flatMap(({ endedBy }) => endedBy ?? []))]
+  return [names, changes.map(({ endedBy }) => names.indexOf(endedBy!))]
 }

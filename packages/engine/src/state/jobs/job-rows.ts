@@ -24,7 +24,7 @@ export class JobRows {
   /** Undefined for a free row. */
   readonly #attributes = new Column<JobAttributes>()
   readonly #runs = new Column<JobRun>()
-  readonly #cancellers = new Column<string>()
+  readonly #enders = new Column<string>()
   #count = 0
   /** No row from here on was ever used. */
   #end = 0
@@ -110,12 +110,12 @@ export class JobRows {
       attempt: packed >> 3,
       detail: this.#number(row, DETAIL),
       finisher: this.#number(row, FINISHER) || undefined,
-      cancelledBy: this.#cancellers.get(row),
+      endedBy: this.#enders.get(row),
     }
   }
 
-  setStep(row: number, { stage, offset, atMs, attempt, detail, finisher, cancelledBy }: JobStep): void {
-    this.#cancellers.set(row, cancelledBy)
+  setStep(row: number, { stage, offset, atMs, attempt, detail, finisher, endedBy }: JobStep): void {
+    this.#enders.set(row, endedBy)
     this.#setNumber(row, OFFSET, offset)
     this.#setNumber(row, AT_MS, atMs)
     this.#setNumber(row, DETAIL, detail)

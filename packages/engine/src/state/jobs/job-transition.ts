@@ -69,7 +69,7 @@ export type JobEvent =
   | { readonly type: 'requeue'; readonly attributes: JobAttributes; readonly dueMs: number }
   /** Its delayed message is copied to `offset`, where its group gets it. */
   | { readonly type: 'publish'; readonly offset: number }
-  | { readonly type: 'finish'; readonly attempt: number; readonly finisher: number }
+  | { readonly type: 'finish'; readonly attempt: number; readonly finisher: number; readonly by?: string | undefined }
   | { readonly type: 'die'; readonly attempt: number; readonly letterOffset: number }
   | { readonly type: 'cancel'; readonly reason: CancelReason; readonly by?: string | undefined }
 
@@ -134,13 +134,15 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
     }
     case 'retry':
       return afterStep(row, { stage: 'queued', offset, atMs, attempt: 0, detail })
-    case 'finish':
-      return afterStep(row, { stage: 'done', offset, atMs, attempt: event.attempt, detail, finisher: event.finisher })
+    case 'finish': {
+      const { finisher, by } = event
+      return afterStep(row, { stage: 'done', offset, atMs, attempt: event.attempt, detail, finisher, endedBy: by })
+    }
     case 'die':
       return afterStep(row, { stage: 'dead', offset, atMs, attempt: event.attempt, detail: event.letterOffset })
     case 'cancel': {
       const reason = detailOfReason(event.reason)
-      return afterStep(row, { stage: 'cancelled', offset, atMs, attempt, detail: reason, cancelledBy: event.by })
+      return afterStep(row, { stage: 'cancelled', offset, atMs, attempt, detail: reason, endedBy: event.by })
     }
     default:
       return row

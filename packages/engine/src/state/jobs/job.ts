@@ -79,8 +79,8 @@ export interface JobStep {
    * also if a broker before 0.5.0 has stored the end.
    */
   readonly finisher?: number | undefined
-  /** For `cancelled`: who has asked for it, as text for people. Undefined: nobody has, or it is not known. */
-  readonly cancelledBy?: string | undefined
+  /** Who has cancelled the job, or completed it by hand, as text for people. Undefined: nobody, or it is not known. */
+  readonly endedBy?: string | undefined
 }
 
 /** An attempt of a job. */
@@ -128,7 +128,7 @@ export class JobCopy<State> implements Job {
   readonly attempt: number
   readonly detail: number
   readonly finisher: number | undefined
-  readonly cancelledBy: string | undefined
+  readonly endedBy: string | undefined
   readonly name: string | undefined
   readonly wait: JobWait | undefined
   readonly state: State
@@ -143,7 +143,7 @@ export class JobCopy<State> implements Job {
     this.attempt = attempt
     this.detail = step.detail
     this.finisher = step.finisher
-    this.cancelledBy = step.cancelledBy
+    this.endedBy = step.endedBy
     this.name = job.name
     this.wait = job.wait
     this.state = state

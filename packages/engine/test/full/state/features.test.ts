@@ -55,7 +55,7 @@ const LOG: readonly Uint8Array[] = [
       kind: 'jobsChanged',
       changes: [
         { ...END, rowId: 812, offset: 812, stage: 'done', finisher: 9 },
-        { ...END, rowId: 813, offset: 813, stage: 'cancelled', cancelledBy: 'ann' },
+        { ...END, rowId: 813, offset: 813, stage: 'cancelled', endedBy: 'ann' },
       ],
     },
   ),
@@ -123,6 +123,7 @@ const LOG: readonly Uint8Array[] = [
   control(sample('origin')),
   control(sample('appliedFile'), { ...sample('appliedFile'), user: null }),
   control({ kind: 'jobsOutput', changes: [{ ...sample('jobsOutput').changes[0]!, from: 965, isSteps: true }] }),
+  control(sample('schedule'), { ...sample('scheduleRun'), offset: null, skipReason: 'noWorker' }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

@@ -30,7 +30,9 @@ export class StatsRecorder {
   #measuredMs = 0
   #samples = 0
   #lags: WorstLags | undefined
-  #attempts = new AttemptRates()
+  #attempts = new AttemptRates(0)
+  /** The groups at the last sample of groups. */
+  #names: ReadonlySet<string> = new Set()
   /** The listing of the last sample of groups. Each term as leader has its own. */
   #listing: WeakRef<Listing> | undefined
 
@@ -88,14 +90,20 @@ export class StatsRecorder {
     const { listing, clientMeasures } = this.#broker
     clientMeasures?.jobs.keepOnly((name) => listing.knowsGroup(name))
     const { groups } = this.history
+    const beforeMs = this.#broker.nowMs() - SAMPLES_PER_LAG * SAMPLE_INTERVAL_MS
     if (listing !== this.#listing?.deref()) {
       groups.clear()
-      this.#attempts = new AttemptRates()
+      this.#attempts = new AttemptRates(beforeMs)
+      this.#names = new Set()
     }
     this.#listing = new WeakRef(listing)
     const lags = new LagCounter(this.#broker)
     const all = [...listing.groupNames()]
+    const known = this.#names
+    this.#names = new Set(all)
     for (const name of groups.namesAmong([...all.filter(isOfQueue), ...all])) {
+      // A queue with stored charts has its first seconds under this leader there.
+      if (!known.has(name) && listing.charts.lastOf(name) === undefined) groups.begin(name, beforeMs)
       const [view, nowMs] = [listing.group(name), this.#broker.nowMs()]
       if (view === undefined) groups.forget(name)
       else groups.add(name, nowMs, view.counts, (await groupBacklog(view, lags)).lag, clientMeasures?.jobs.of(name))

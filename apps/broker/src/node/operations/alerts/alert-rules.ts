@@ -1,4 +1,4 @@
-import { durationText, type Trouble } from '@gomq/api'
+import { countsAsInSync, durationText, type Trouble } from '@gomq/api'
 import type { ClusterStatus, Outage } from '@gomq/cluster'
 import type { AbsentReader, JobsView } from '@gomq/engine'
 import { isOfQueue, isUnplannedWait } from '@gomq/protocol'
@@ -103,7 +103,7 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     subject: 'cluster',
     textOf: ({ outage, stats, cluster: { problem: alert, replicas, brokers } }) => {
       if (outage === undefined && alert !== undefined && !stats.isWithoutEtcd) return alert
-      const inSync = brokers.filter(({ role, isInSync }) => isInSync && role !== 'gone').length
+      const inSync = brokers.filter(countsAsInSync).length
       return (
         replicas > 1 && inSync < replicas && `${inSync} of ${replicas} brokers ${inSync === 1 ? 'is' : 'are'} in sync`
       )

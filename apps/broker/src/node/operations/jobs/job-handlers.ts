@@ -90,7 +90,8 @@ export async function jobAt(broker: Broker, requester: Requester, offset: number
   if (id === undefined) return undefined
   try {
     const [job] = await ask(broker, requester, { id }, { action: 'result' })
-    return withWaits(broker, requester, [jobJson(job!)])[0]
+    const { completedBy } = (job!.state === 'done' && (await describeJob(broker, requester, id))) || {}
+    return withWaits(broker, requester, [{ ...jobJson(job!), ...(completedBy !== undefined && { completedBy }) }])[0]
   } catch (error) {
     if (['NO_SUCH_JOB', 'NOT_AUTHORIZED'].includes(GomqError.from(error).code)) return undefined
     throw error

@@ -23,9 +23,21 @@ export function childJson(job: ListedJob): JobInfo {
 
 /** A job with its optional fields, but without its failed attempts. */
 export function wholeJobJson(details: JobDetails, nowMs: number): JobInfo {
-  const { job, name, startedMs, worker, message, cancelledBy, mayChange } = details
+  const {
+    job,
+    name,
+    startedMs,
+    startedAttempt,
+    worker,
+    message,
+    cancelledBy,
+    completedBy,
+    blockingChildren,
+    mayChange,
+  } = details
   const { kind = null, tenant = null, priority = 0 } = jobTraitsOf(job.topic)
-  const endMs = job.state === 'inWork' ? nowMs : job.state === 'done' || job.state === 'dead' ? job.atMs : null
+  const isEndOfRun = job.state === 'dead' || (job.state === 'done' && completedBy === undefined)
+  const endMs = job.state === 'inWork' ? nowMs : isEndOfRun ? job.atMs : null
   const durationMs = startedMs === null || endMs === null ? null : Math.max(0, Math.floor(endMs - startedMs))
   return {
     ...jobJson(job),
@@ -36,10 +48,13 @@ export function wholeJobJson(details: JobDetails, nowMs: number): JobInfo {
     name,
     ...(message !== null && contentJson(message)),
     begunAt: startedMs,
+    ...(startedAttempt !== undefined && startedAttempt !== job.attempt && { startedAttempt }),
     durationMs,
     worker,
     lastProgress: packedJson(job.progress),
     cancelledBy,
+    ...(completedBy !== undefined && { completedBy }),
+    ...(blockingChildren !== undefined && { blockingChildren }),
     mayChange,
     ...partsOfProcess(details.process),
     ...(details.maxAttempts != null && { maxAttempts: details.maxAttempts }),

@@ -195,13 +195,15 @@ export function queueHandlers(
       )
       return answer
     },
-    completeJob: async ({ result, ...choice }, { requester, memory }) => {
+    completeJob: async ({ result, ...choice }, caller) => {
+      const { requester, memory } = caller
       const packed = result === undefined ? null : packValue(result, { name: 'result', mendsText: true })
       const { answer } = await storedChange(
         broker,
         memory,
         (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
-        ({ jobUpdating }, _, reply) => jobUpdating.complete(requester, addressOf(choice), packed, reply),
+        ({ jobUpdating }, _, reply) =>
+          jobUpdating.complete(requester, addressOf(choice), packed, givenBy(caller, reply)),
       )
       return answer
     },

@@ -11,7 +11,9 @@ import {
   Attribute,
   appendTimeMsOf,
   attributesOf,
+  baseOffsetOf,
   GomqError,
+  inflatedBatchBytesOf,
   isExpired,
   isOfQueue,
   type Offset,
@@ -32,7 +34,7 @@ import { smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
 import { delayOutcomeOf } from './delay-outcome.js'
-import { textOrBase64 } from './message-json.js'
+import { messageJson, textOrBase64, withShortValue } from './message-json.js'
 import { StoredBatches } from './stored-batches.js'
 import { recordAt, storedRecords } from './stored-records.js'
 
@@ -41,7 +43,7 @@ const SUBSCRIBERS_MAX = 100
 
 /** Finds what has happened to a message in each consumer group and durable subscription. */
 export function messageHistory(broker: Broker): Handlers['getMessageHistory'] {
-  return async ({ topic, offset: asked }, { requester }) => {
+  return async ({ topic, offset: asked, valueLength }, { requester, hold }) => {
     const offset = asked as Offset
     requester.reads(topic)
     if (offset >= broker.highWatermark)
@@ -49,19 +51,40 @@ export function messageHistory(broker: Broker): Handlers['getMessageHistory'] {
         'OFFSET_OUT_OF_RANGE',
         `no message has offset ${offset} yet: the log ends at ${broker.highWatermark}`,
       )
-    const { rawKey, ...part } = await storedPart(broker, requester, topic, offset)
+    const { rawKey, deliverable, ...part } = await storedPart(broker, requester, topic, offset)
     const job = await jobAt(broker, requester, offset)
     const stored = { ...part, mayChange: requester.mayPublish(topic), ...(job?.topic === topic && { job }) }
     // Consumers get a delayed message only at its new offset, after it is delivered.
     if (stored.deliverAt !== null || stored.gone === 'delivered' || stored.gone === 'erased')
       return { topic, offset, ...stored, groups: [], subscriptions: [], hasMoreSubscriptions: false }
-    const groups = await groupsOf(broker, requester, topic, offset, rawKey)
-    return { topic, offset, ...stored, groups, ...(await subscriptionsOf(broker, requester, topic, offset)) }
+    const groups = (await groupsOf(broker, requester, topic, offset, rawKey)).map((group) => {
+      // A policy spares only the messages that a group has begun.
+      const isGone = group.state === 'ahead' ? stored.gone !== null : isPending(group) && deliverable === undefined
+      return isGone ? { ...group, isUndeliverable: true } : group
+    })
+    const history = { topic, offset, ...stored, groups, ...(await subscriptionsOf(broker, requester, topic, offset)) }
+    if (stored.gone === null || deliverable === undefined || !groups.some(keepsMessage)) return history
+    hold(inflatedBatchBytesOf(deliverable))
+    const message = messageJson(deliverable, storedRecords(deliverable), offset - baseOffsetOf(deliverable))
+    return { ...history, keptMessage: valueLength === undefined ? message : withShortValue(message, valueLength) }
   }
 }
 
+/** Whether the group has begun the message, and is going to deliver it again. */
+function isPending({ state }: MessageInGroup): boolean {
+  return state === 'waiting' || state === 'returned'
+}
+
+function keepsMessage(group: MessageInGroup): boolean {
+  return isPending(group) || group.state === 'inWork' || (group.state === 'dead' && !group.isDiscarded)
+}
+
 /** What the log says of the message itself. */
-type StoredPart = Pick<MessageHistory, 'gone' | keyof typeof NOTHING> & { readonly rawKey?: MessageKey }
+type StoredPart = Pick<MessageHistory, 'gone' | keyof typeof NOTHING> & {
+  readonly rawKey?: MessageKey
+  /** Its batch, unless no group can deliver the message again. */
+  readonly deliverable?: Uint8Array
+}
 
 type MessageKey = string | Uint8Array | null
 
@@ -80,7 +103,8 @@ const NOTHING = {
 
 /** @throws GomqError INVALID_ARGUMENT  the message at this offset has another topic */
 async function storedPart(broker: Broker, requester: Requester, topic: string, offset: Offset): Promise<StoredPart> {
-  const batch = await new StoredBatches(broker).storedAt(offset)
+  const batches = new StoredBatches(broker)
+  const batch = await batches.storedAt(offset)
   if (batch === undefined) return { gone: broker.isErased(offset) ? 'erased' : 'unknown', ...NOTHING }
   const found = topicOf(batch)
   const published = publishedTopicOf(batch)
@@ -106,6 +130,7 @@ async function storedPart(broker: Broker, requester: Requester, topic: string, o
     deliverAt,
     ...(isDelivered ? await delayOutcomeOf(broker, batch, offset) : { delayOutcome: null, deliveredOffset: null }),
     rawKey: key,
+    ...((await batches.thatCanComeAgain([offset])).length > 0 && { deliverable: batch }),
     key: key === null ? null : textOrBase64(key),
     publishedAt: records.baseTimestampMs + timestampDeltaMs,
     storedAt: appendTimeMsOf(batch),

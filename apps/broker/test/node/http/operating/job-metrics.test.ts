@@ -85,7 +85,9 @@ test('a schedule remembers how its runs ended, after its jobs are removed and ov
   scheduler.move(3_600_000)
   const taken = await take()
   const open = { outcome: 'open', endedAt: null, jobId: taken['id'] }
-  await expect.poll(runs).toMatchObject([{ outcome: 'skipped', offset: null }, open, { outcome: 'done' }])
+  await expect
+    .poll(runs)
+    .toMatchObject([{ outcome: 'skipped', skipReason: 'unfinished', offset: null }, open, { outcome: 'done' }])
   await settle(taken, 'dead')
   await expect.poll(metrics).toMatchObject({
     'schedule_failed{schedule="s"}': 1,

@@ -37,7 +37,7 @@ test('errors are found and grouped by their causes', async () => {
     await settle(await take(), outcome, { reason: 'fetch failed', causes })
     return id
   }
-  const refused = [await fail('dead', 'REFUSED 10.0.0.1'), await fail('retry', 'outer\nREFUSED 10.0.0.2')]
+  const refused = [await fail('dead', 'REFUSED 17'), await fail('retry', 'outer\nREFUSED 18')]
   await fail('dead', 'expired')
   const idsOf = async (query: string) => (await items(`/v1/jobs/list?queue=q&${query}`)).map(({ id }) => id)
   const kinds = ((await read('/v1/groups/dead/causes?name=$queues/q'))['causes'] as Item[]).map(({ kind }) => kind)

@@ -60,12 +60,12 @@ describe('a job that leaves its group without a worker', () => {
     ])
     bench.crash()
     bench.pass(100)
-    expect(restoredFrom(bench.state.entries(0)).jobs.get(offset)).toMatchObject({ cancelledBy: 'ann' })
+    expect(restoredFrom(bench.state.entries(0)).jobs.get(offset)).toMatchObject({ endedBy: 'ann' })
     bench.add({ number: 2 })
     bench.command(({ groups }, nowMs) => groups.purge('g', nowMs))
     expect(bench.state.jobs.get(bench.stored('jobs/a')[1]!.offset)).toMatchObject({
       stage: 'cancelled',
-      cancelledBy: undefined,
+      endedBy: undefined,
     })
   })
 
