@@ -106,7 +106,7 @@ test('a user of queues reads no word of groups and no shell command, and the dis
     )
   }
   await page.getByRole('row', { name: 'Job results' }).getByRole('link', { name: 'Remove jobs' }).first().click()
-  await expect.poll(() => rowsOf(page)).toContainEqual(expect.stringContaining('Done'))
+  await page.waitForURL(/#\/queues\/\w+$/)
   await page.goBack()
   await follow(page, 'Run or remove them')
   await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('Delayed')])

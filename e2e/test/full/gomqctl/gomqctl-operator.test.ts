@@ -167,7 +167,7 @@ test('the lists of messages print the id of a job, and commands take it in place
   for (const { id } of [queued, delayed]) expect((await run(`jobs show ${id}`)).out).toMatch('cancelled by: ')
   const secret = await mq.queue('secrets').add(1)
   expect((await run(`topics erase --queue secrets ${secret.id}`)).err).toMatch(
-    '1 message of the queue secrets is erased',
+    '1 queued job of the queue secrets is erased',
   )
   expect((await gomqctl(broker, ['groups', 'retry', 'reports', '0'.repeat(24)])).stderr).toMatch('no job has the id')
 })
