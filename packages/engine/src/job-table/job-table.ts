@@ -483,9 +483,11 @@ function* recordsOfPending(noted: ReadonlyMap<number, PendingJob>): Generator<Co
     if (pending.job === undefined) rowIds.push(rowId)
     const job = pending.job ?? pending.last
     if (job === undefined) return
-    const { stage, offset, atMs, attempt, finisher } = job
+    const { stage, offset, atMs, attempt, finisher, endedBy } = job
     const detail = pending.resultOffset
-    changes.push(detail === NO_DETAIL ? job : afterStep(job, { stage, offset, atMs, attempt, detail, finisher }))
+    changes.push(
+      detail === NO_DETAIL ? job : afterStep(job, { stage, offset, atMs, attempt, detail, finisher, endedBy }),
+    )
   })
   if (changes.length > 0) yield { kind: 'jobsChanged', changes }
   if (rowIds.length > 0) yield { kind: 'jobsForgotten', rowIds }

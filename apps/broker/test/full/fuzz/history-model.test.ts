@@ -94,7 +94,7 @@ test.for(SEEDS)('the history of a job is what has happened to it, seed %i', asyn
       expect([job.completedBy, short?.completedBy]).toEqual([expected.completedBy, expected.completedBy])
       expect(groups.filter(({ group }) => group !== job.group)).toEqual([])
     }
-    const complete = (job: unknown) => send('PUT', '/v1/jobs/complete', { id: job })
+    const complete = (job: unknown) => send('PUT', '/v1/jobs/complete', { id: job, ...(count > 0 && { result: 1 }) })
     const length = 1 + random.below(14)
     for (let attempt = 1; ;) {
       const end = random.pick(['suspended', 'suspended', 'suspended', 'failed', 'postponed'] as const)
