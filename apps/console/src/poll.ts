@@ -20,8 +20,6 @@ export interface Polled<Answer> {
   readonly error: RequestError | undefined
   /** Whether the answer may be out of date: a later request has failed, or the page was hidden or asleep. */
   readonly isOld: boolean
-  /** Repeats the request at once. A `Change` does that for all requests of the page. */
-  readonly refresh: () => void
 }
 
 interface State<Answer> {
@@ -53,7 +51,6 @@ export function usePolled<Answer>(
 ): Polled<Answer> {
   const { url } = request
   const [kept, setState] = useState<State<Answer>>({ url })
-  const [turn, setTurn] = useState(0)
   const changes = useChangeCount()
   useEffect(() => {
     const abort = new AbortController()
@@ -93,7 +90,7 @@ export function usePolled<Answer>(
       abort.abort()
       clearTimeout(timer)
     }
-  }, [url, everyMs, turn, changes])
+  }, [url, everyMs, changes])
   const state: State<Answer> = kept.url === url ? kept : { url }
   const { answer, error } = state
   const isOld = state.isOld === true && answer !== undefined
@@ -106,5 +103,5 @@ export function usePolled<Answer>(
       reportOldest()
     }
   }, [isOld])
-  return { answer, error, isOld, refresh: () => setTurn((before) => before + 1) }
+  return { answer, error, isOld }
 }

@@ -8,12 +8,8 @@ import { groupUrl } from '../words.js'
 import { RUN_STATES } from './job-words.js'
 
 /** The changes that fit the state of a job. An open job is cancelled, and one that has finished is removed. */
-export function JobButtons(props: {
-  readonly job: JobInfo
-  readonly hasSteps?: boolean
-  readonly onDone: () => void
-}): JSX.Element {
-  const { job, hasSteps, onDone } = props
+export function JobButtons(props: { readonly job: JobInfo; readonly hasSteps?: boolean }): JSX.Element {
+  const { job, hasSteps } = props
   const { id, state, group, queue, topic, offset, children } = job
   const { mayAdminister } = usePermissions(topic)
   return (
@@ -26,7 +22,6 @@ export function JobButtons(props: {
           operation="retryJob"
           input={{ id }}
           done={() => 'The job is retried.'}
-          onDone={onDone}
         />
       )}
       {state === 'dead' && (job.checkpoint !== undefined || hasSteps) && (
@@ -36,7 +31,6 @@ export function JobButtons(props: {
           operation="retryJob"
           input={{ id, clearCheckpoint: true }}
           done={() => 'The job is retried from the beginning.'}
-          onDone={onDone}
         />
       )}
       {RUN_STATES.includes(state) && (
@@ -46,7 +40,6 @@ export function JobButtons(props: {
           operation="runJob"
           input={{ id }}
           done={() => 'The job is queued.'}
-          onDone={onDone}
         />
       )}
       {isJobEnd(state) ? (
@@ -67,7 +60,6 @@ export function JobButtons(props: {
           operation="cancelJob"
           input={{ id }}
           done={({ isCancelled }) => (isCancelled ? 'The job is cancelled.' : 'The job had already finished.')}
-          onDone={onDone}
         />
       )}
       {children > 0 && state !== 'done' && (
@@ -77,7 +69,6 @@ export function JobButtons(props: {
           operation="cancelJob"
           input={{ id, children: true }}
           done={({ isCancelled }) => (isCancelled ? 'The flow is cancelled.' : 'The flow had already finished.')}
-          onDone={onDone}
         />
       )}
       {children > 0 && isJobEnd(state) && (

@@ -32,10 +32,6 @@ interface JobProps {
 export function JobPage({ id, query }: JobProps): JSX.Element {
   const job = usePolled(call('getJob', { id, valueLength: SHOWN_MAX }))
   const steps = useSteps(id)
-  const refresh = () => {
-    job.refresh()
-    steps.refresh()
-  }
   const { state, queue, topic, encoding } = job.answer ?? {}
   const { mayPublish } = usePermissions(topic)
   const [retryButton, closeRetry] = useFormButton('Edit and retry')
@@ -52,34 +48,17 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
             {hasPayload && state === 'dead' && !closeRepeat && retryButton}
             {hasPayload && isRepeatable(job.answer) && !closeRetry && repeatButton}
             {queue != null && state !== 'inWork' && !isJobEnd(job.answer.state) && completeButton}
-            {!close && !closeComplete && <JobButtons job={job.answer} hasSteps={steps.total > 0} onDone={refresh} />}
+            {!close && !closeComplete && <JobButtons job={job.answer} hasSteps={steps.total > 0} />}
           </div>
         )}
       </header>
-      {close && (
-        <AgainForm
-          id={id}
-          isRetry={closeRetry !== undefined}
-          onClose={() => {
-            close()
-            job.refresh()
-          }}
-        />
-      )}
-      {closeComplete && (
-        <CompleteForm
-          id={id}
-          onClose={() => {
-            closeComplete()
-            job.refresh()
-          }}
-        />
-      )}
+      {close && <AgainForm id={id} isRetry={closeRetry !== undefined} onClose={close} />}
+      {closeComplete && <CompleteForm id={id} onClose={closeComplete} />}
       <Loaded from={job}>
         {(known) => (
           <>
-            <Details job={known} onDone={job.refresh} />
-            <NamedSteps job={known} page={steps} onDone={refresh} />
+            <Details job={known} />
+            <NamedSteps job={known} page={steps} />
             {(known.children > 0 || known.parents) && <JobFlow id={id} />}
             {known.children > 0 && <JobChildren parent={known} state={filterIn(query).state} />}
           </>
@@ -89,7 +68,7 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
   )
 }
 
-function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () => void }): JSX.Element {
+function Details({ job }: { readonly job: JobInfo }): JSX.Element {
   const { id, group, queue, topic, offset, state, encoding, result } = job
   const history = usePolled(call('getMessageHistory', { topic, offset }))
   const whole = () => ask(call('getJob', { id }))
@@ -102,14 +81,7 @@ function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () =
       <div class="cols">
         <section>
           <h2>What happened</h2>
-          <JobSteps
-            job={job}
-            history={history.answer}
-            onDone={() => {
-              history.refresh()
-              onDone()
-            }}
-          />
+          <JobSteps job={job} history={history.answer} />
           {queue != null && <JobOutput id={id} />}
           {job.checkpoint !== undefined && (
             <>

@@ -15,12 +15,8 @@ import { millisText } from './job-words.js'
  * The life of a job up to its present state, and what other readers of its topic did with its message.
  * @param props.history  undefined: it has not arrived, or the user may not read the topic
  */
-export function JobSteps(props: {
-  readonly job: JobInfo
-  readonly history: MessageHistory | undefined
-  readonly onDone: () => void
-}): JSX.Element {
-  const { job, history, onDone } = props
+export function JobSteps(props: { readonly job: JobInfo; readonly history: MessageHistory | undefined }): JSX.Element {
+  const { job, history } = props
   const { state, addedAt, at, attempt, error, failures = [], durationMs, cancelledBy, completedBy } = job
   const own = history?.groups.find(({ group }) => group === job.group)
   const due = at === null ? '' : momentText(at, brokerNowMs())
@@ -72,9 +68,7 @@ export function JobSteps(props: {
           </p>
         )}
       </li>
-      {history && (
-        <ReaderSteps history={{ ...history, groups: history.groups.filter((one) => one !== own) }} onDone={onDone} />
-      )}
+      {history && <ReaderSteps history={{ ...history, groups: history.groups.filter((one) => one !== own) }} />}
     </ol>
   )
 }

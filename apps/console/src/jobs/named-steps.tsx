@@ -16,25 +16,20 @@ const LINKS_MAX = 3
 export interface StepsPage extends AnswerOf<'getJobSteps'> {
   readonly skip: number
   turnTo(skip: number): void
-  refresh(): void
 }
 
 /** Polls a page of steps. It is empty until the first answer, and after a failure, which the job's page reports. */
 export function useSteps(id: string): StepsPage {
   const [skip, turnTo] = useState(0)
-  const { answer, refresh } = usePolled(call('getJobSteps', { id, skip, limit: ROWS_MAX, valueLength: ROW_TEXT_MAX }))
+  const { answer } = usePolled(call('getJobSteps', { id, skip, limit: ROWS_MAX, valueLength: ROW_TEXT_MAX }))
   // A retry from a step may have discarded the whole page.
   if (skip > 0 && answer?.steps.length === 0) turnTo(0)
-  return { steps: [], total: 0, ...answer, skip, turnTo, refresh }
+  return { steps: [], total: 0, ...answer, skip, turnTo }
 }
 
 /** The named steps, calls and sleeps of a job. Shows nothing if there are none. */
-export function NamedSteps(props: {
-  readonly job: JobInfo
-  readonly page: StepsPage
-  readonly onDone: () => void
-}): JSX.Element | null {
-  const { job, page, onDone } = props
+export function NamedSteps(props: { readonly job: JobInfo; readonly page: StepsPage }): JSX.Element | null {
+  const { job, page } = props
   const { steps, total, skip, turnTo } = page
   if (total === 0) return null
   const nowMs = brokerNowMs()
@@ -48,7 +43,6 @@ export function NamedSteps(props: {
         operation="retryJob"
         input={{ id: job.id, fromStep: name }}
         done={() => 'The job is retried from that step.'}
-        onDone={onDone}
       />
     ),
   }

@@ -11,9 +11,8 @@ export function GroupStep(props: {
   readonly offset: number
   /** Whether the message has left its topic. */
   readonly isGone: boolean
-  readonly onDone: () => void
 }): JSX.Element {
-  const { offset, isGone, onDone } = props
+  const { offset, isGone } = props
   const { group, state, attempts, since, dueAt, clientId, mayChange, failures = [] } = props.group
   const input = { name: group, offsets: [offset] }
   const nowMs = brokerNowMs()
@@ -77,7 +76,6 @@ export function GroupStep(props: {
                 operation="retryNow"
                 input={input}
                 done={() => `${group} retries it.`}
-                onDone={onDone}
               />
               <Change
                 label="Cancel"
@@ -85,7 +83,6 @@ export function GroupStep(props: {
                 operation="cancelRetries"
                 input={input}
                 done={() => `${group} does not retry it.`}
-                onDone={onDone}
               />
             </div>
           )}
@@ -110,7 +107,6 @@ export function GroupStep(props: {
                 operation="redrive"
                 input={input}
                 done={redrivenText}
-                onDone={onDone}
               />
             </div>
           ) : (
@@ -134,7 +130,6 @@ export function GroupStep(props: {
                 done={({ cancelled }) =>
                   cancelled > 0 ? `${group} does not get it.` : `${group} has already started it.`
                 }
-                onDone={onDone}
               />
             </div>
           )}

@@ -72,8 +72,8 @@ export function MessagePage({
             <section>
               <h2>What happened</h2>
               <ol>
-                <Published topic={topic} offset={offset} history={known} onDone={history.refresh} />
-                <ReaderSteps history={known} onDone={history.refresh} />
+                <Published topic={topic} offset={offset} history={known} />
+                <ReaderSteps history={known} />
                 {known.groups.length + known.subscriptions.length === 0 && known.gone === null && !isWaiting(known) && (
                   <li class="w">This topic has no consumer group or durable subscription that you can see.</li>
                 )}
@@ -94,7 +94,7 @@ export function MessagePage({
               )}
               {mayAdminister && known.gone === null && (
                 <div class="buttons">
-                  <EraseButton query={{ filter: topic, offsets: [offset] }} onDone={history.refresh} />
+                  <EraseButton query={{ filter: topic, offsets: [offset] }} />
                 </div>
               )}
             </section>
@@ -123,9 +123,8 @@ function Published(props: {
   readonly topic: string
   readonly offset: number
   readonly history: MessageHistory
-  readonly onDone: () => void
 }): JSX.Element {
-  const { topic, offset, onDone } = props
+  const { topic, offset } = props
   const { storedAt, gone, deliverAt, deliveredOffset, expiresAt, mayChange } = props.history
   return (
     <li class={gone === null || deliveredOffset !== null ? undefined : 'w'}>
@@ -150,7 +149,6 @@ function Published(props: {
                 operation="deliverDelayed"
                 input={{ topic, offset }}
                 done={() => 'It is delivered.'}
-                onDone={onDone}
               />
               <Change
                 label="Cancel"
@@ -158,7 +156,6 @@ function Published(props: {
                 operation="cancelDelayed"
                 input={{ topic, offset }}
                 done={() => 'It is cancelled.'}
-                onDone={onDone}
               />
             </div>
           )}

@@ -4,12 +4,12 @@ import { GroupStep } from './group-step.js'
 import { seriousFirst } from './message-history.js'
 
 /** What each group and each durable subscription did with a message, as items of a list. */
-export function ReaderSteps(props: { readonly history: MessageHistory; readonly onDone: () => void }): JSX.Element {
+export function ReaderSteps(props: { readonly history: MessageHistory }): JSX.Element {
   const { offset, gone, groups, subscriptions, hasMoreSubscriptions } = props.history
   return (
     <>
       {seriousFirst(groups).map((group) => (
-        <GroupStep key={group.group} group={group} offset={offset} isGone={gone !== null} onDone={props.onDone} />
+        <GroupStep key={group.group} group={group} offset={offset} isGone={gone !== null} />
       ))}
       {subscriptions.map(({ clientId, name, state, attached }) => (
         <li key={`${clientId} ${name}`} class={state === 'done' ? undefined : 'w'}>

@@ -39,7 +39,6 @@ export function Erasures(): JSX.Element {
             operation="startScrub"
             input={{}}
             done={() => 'The scrub has started.'}
-            onDone={scrub.refresh}
           />
         )}
       </div>

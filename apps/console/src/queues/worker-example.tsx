@@ -17,8 +17,8 @@ mq.queue(${literalOf(queue)}).work(async (job) => {
       <h2>Start a worker</h2>
       <p class="sub">
         Save this as <code>worker.mjs</code> in a project that has the package <code>gomq</code>, and run{' '}
-        <code>node worker.mjs</code>. 9000 is the default port for clients. The worker only prints each job, which is
-        then done.
+        <code>node worker.mjs</code>. 9000 is the default port for clients. Put your work into the handler: as it
+        stands, it prints every job of this queue and marks it as done.
       </p>
       <pre class="copy">{code}</pre>
     </>

@@ -16,7 +16,7 @@ const SUBJECTS = { key: 'the messages and jobs of a key', tenant: 'the jobs of a
 export function EraseButton(props: {
   readonly query: ErasureQuery
   readonly isSubmit?: boolean
-  readonly onDone: () => void
+  readonly onDone?: () => void
 }): JSX.Element {
   return (
     <Change
@@ -32,7 +32,7 @@ export function EraseButton(props: {
       input={props.query}
       timeoutMs={TIMEOUT_MS}
       done={({ messages, copies }) => (messages + copies === 0 ? 'Nothing is erased.' : 'The erasure is done.')}
-      onDone={props.onDone}
+      onDone={() => props.onDone?.()}
     />
   )
 }

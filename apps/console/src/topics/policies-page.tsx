@@ -28,15 +28,9 @@ export function PoliciesPage(): JSX.Element {
       <Loaded from={policies}>
         {({ items }) => (
           <>
-            {closeAdd && <PolicyForm policies={items} onClose={closeAdd} onDone={policies.refresh} />}
+            {closeAdd && <PolicyForm policies={items} onClose={closeAdd} />}
             {edited && (
-              <PolicyForm
-                key={edited.filter}
-                edited={edited}
-                policies={items}
-                onClose={() => setEdited(undefined)}
-                onDone={policies.refresh}
-              />
+              <PolicyForm key={edited.filter} edited={edited} policies={items} onClose={() => setEdited(undefined)} />
             )}
             <Table
               label="Policies"
@@ -59,7 +53,6 @@ export function PoliciesPage(): JSX.Element {
                           operation="deletePolicy"
                           input={{ filter: policy.filter }}
                           done={() => `The policy of ${policy.filter} is removed.`}
-                          onDone={policies.refresh}
                         />
                       </div>
                     ),

@@ -35,7 +35,6 @@ export function PolicyForm(props: {
   /** The stored policies. */
   readonly policies: readonly PolicyInfo[]
   readonly onClose: () => void
-  readonly onDone: () => void
 }): JSX.Element {
   const { edited, onClose } = props
   const [filter, setFilter] = useState(edited?.filter ?? '')
@@ -100,10 +99,7 @@ export function PolicyForm(props: {
         // The form has no field for `tombstoneMs`, so it stays as it is.
         input={{ filter, ...amounts, isCompacted, isCompactedByTopic, isAckedRemoved, tombstoneMs: old?.tombstoneMs }}
         done={() => `The policy of ${filter} is set.`}
-        onDone={() => {
-          props.onDone()
-          onClose()
-        }}
+        onDone={onClose}
       />
     </FormCard>
   )

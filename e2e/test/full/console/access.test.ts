@@ -117,6 +117,15 @@ test('an administrator sets up a team: a role, its user, a change of both, and a
   await expect(shop.publish('orders/top secret', 1)).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })
 
   await press(page, 'Edit: shop')
+  await page.getByLabel('monitor').check()
+  await ask(broker, 'PUT /v1/users', AS_ROOT, { name: 'shop', roles: [] })
+  await press(page, 'Save')
+  await see(page, 'The user "shop" was changed meanwhile')
+  await press(page, 'Close')
+  await ask(broker, 'PUT /v1/users', AS_ROOT, { name: 'shop', roles: ['billing'], administer: ['mail'] })
+  await expect.poll(async () => (await rowsOf(page, 'Users'))[1]).toContain('billing administer mail')
+
+  await press(page, 'Edit: shop')
   await page.getByLabel('Logs in with').selectOption('a generated password')
   await fill(page, 'Accept the old one for', '1h')
   await fill(page, 'May subscribe', 'stock/#')
