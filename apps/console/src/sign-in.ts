@@ -1,6 +1,6 @@
 import { ask, call, HEALTH } from './broker.js'
 import { RequestError } from './request-error.js'
-import { keepSession, passwordHeader, replaceSession, sessionHeaders, tokenName } from './session.js'
+import { keepSession, passwordHeader, sessionHeaders, tokenName } from './session.js'
 import { sentenceOf } from './words.js'
 
 /** How long a sign-in lasts. */
@@ -15,21 +15,6 @@ export async function signIn(user: string, password: string): Promise<void> {
   const headers = passwordHeader(user, password)
   const { token } = await withCause(ask(call('addToken', { name, lifetimeMs: LIFETIME }), { headers }), headers)
   keepSession({ user, name, token: token! })
-}
-
-/** The name and the password of a user. */
-export interface Login {
-  readonly name: string
-  readonly password: string
-}
-
-/** Makes a change that ends the session, and signs in again. If that fails, the next request leads to the sign-in. */
-export function signInAfter<Answer>(change: () => Promise<Answer>, { name, password }: Login): Promise<Answer> {
-  return replaceSession(async () => {
-    const answer = await change()
-    await signIn(name, password).catch(() => undefined)
-    return answer
-  })
 }
 
 /** Waits for a sign-in. If it hangs or fails because the broker stores nothing, the error names that cause. */

@@ -6,7 +6,8 @@ import { Paged } from '../parts/paged.js'
 import { usePolled } from '../poll.js'
 import { countText, pageUrl, withQuery } from '../words.js'
 import { JobTable } from './job-table.js'
-import { type JobState, ROW_TEXT_MAX, ROWS_MAX, stateText, totalOf } from './job-words.js'
+import { totalOf } from './job-total.js'
+import { type JobState, ROW_TEXT_MAX, ROWS_MAX, stateText } from './job-words.js'
 import { StateTabs } from './state-tabs.js'
 
 /** The jobs that a parent waits for, by state and with the open ones first. */

@@ -7,7 +7,8 @@ import { usePlace } from '../place.js'
 import { usePolled } from '../poll.js'
 import type { RequestError } from '../request-error.js'
 import { countText } from '../words.js'
-import { jobsText, ROWS_MAX, totalOf } from './job-words.js'
+import { totalOf } from './job-total.js'
+import { jobsText, ROWS_MAX } from './job-words.js'
 
 /** A search through at most this many jobs refreshes by itself, like other lists. */
 const REFRESHED_JOBS_MAX = 5000

@@ -1,5 +1,4 @@
-import type { JobCounts, JobInfo } from '@gomq/api'
-import { JOB_STATES } from '@gomq/protocol'
+import type { JobInfo } from '@gomq/api'
 import { countText, spanText } from '../words.js'
 
 /** The state of a job. */
@@ -27,11 +26,6 @@ export function jobsText(count: number, state?: JobState): string {
   const noun = count === 1 ? 'job' : 'jobs'
   const words = state === undefined ? [noun] : [stateText(state), noun]
   return `${countText(count)} ${words.join(' ')}`
-}
-
-/** The number of jobs in all states together. */
-export function totalOf(counts: JobCounts): number {
-  return JOB_STATES.reduce((sum, state) => sum + counts[state], 0)
 }
 
 /** A time that may be short: `120 ms`, `8.6s`, `5m 1s`. */

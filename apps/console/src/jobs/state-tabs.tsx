@@ -2,7 +2,8 @@ import type { JobCounts } from '@gomq/api'
 import { JOB_STATES } from '@gomq/protocol'
 import type { JSX } from 'preact'
 import { countText } from '../words.js'
-import { type JobState, STATE_LABELS, totalOf } from './job-words.js'
+import { totalOf } from './job-total.js'
+import { type JobState, STATE_LABELS } from './job-words.js'
 
 /** The number of jobs in each state. Each number leads to its list. */
 export function StateTabs(props: {
