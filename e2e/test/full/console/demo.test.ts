@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { browserMissing, hurry, launchBrowser } from '../../support/clients/browser.js'
 import { finish } from '../../support/installing/packed-project.js'
 import { DEMO_MAIN, DemoProcess } from '../../support/processes/demo-process.js'
@@ -16,6 +16,7 @@ const MAKES_PICTURES = process.env['GOMQ_UPDATE_DOCS'] !== undefined
 const PICTURES = fileURLToPath(new URL('../../../../docs/operating/pictures/', import.meta.url))
 /** How long the shop works before the pictures, so that the charts have lines. */
 const BEFORE_PICTURES_MS = 5 * 60_000
+if (MAKES_PICTURES) vi.setConfig({ testTimeout: 2 * BEFORE_PICTURES_MS })
 
 test('the demo avoids a taken port, has a shop at work, and leaves nothing behind after Ctrl-C', async () => {
   const taken = createServer().listen(0, '127.0.0.1')
@@ -90,70 +91,66 @@ test.each([
   })
 })
 
-test(
-  'the steps of docs/operating/console.md lead to dead jobs, to a parent and to the failed mail of order-1007',
-  async (context) => {
-    if (browserMissing !== undefined) context.skip(browserMissing)
-    await using demo = await DemoProcess.start()
-    await using browser = await launchBrowser()
-    const page = await browser.newPage({ viewport: { width: 1366, height: 900 }, locale: 'en-GB', timezoneId: 'UTC' })
-    // On a busy machine the demo takes long to have its first dead letters.
-    page.setDefaultTimeout(100_000)
-    const picture = async (name: string, height: number) => {
-      if (!MAKES_PICTURES) return
-      await page.mouse.move(0, 0)
-      await delay(1000)
-      await page.screenshot({ path: `${PICTURES}${name}.png`, clip: { x: 0, y: 0, width: 1366, height } })
-    }
-    await (MAKES_PICTURES ? delay(BEFORE_PICTURES_MS) : hurry(page))
+test('the steps of docs/operating/console.md lead to dead jobs, to a parent and to the failed mail of order-1007', async (context) => {
+  if (browserMissing !== undefined) context.skip(browserMissing)
+  await using demo = await DemoProcess.start()
+  await using browser = await launchBrowser()
+  const page = await browser.newPage({ viewport: { width: 1366, height: 900 }, locale: 'en-GB', timezoneId: 'UTC' })
+  // On a busy machine the demo takes long to have its first dead letters.
+  page.setDefaultTimeout(100_000)
+  const picture = async (name: string, height: number) => {
+    if (!MAKES_PICTURES) return
+    await page.mouse.move(0, 0)
+    await delay(1000)
+    await page.screenshot({ path: `${PICTURES}${name}.png`, clip: { x: 0, y: 0, width: 1366, height } })
+  }
+  await (MAKES_PICTURES ? delay(BEFORE_PICTURES_MS) : hurry(page))
 
-    await page.goto(demo.httpUrl)
-    await page.getByRole('heading', { name: /queues?\b.* groups? .*need attention/ }).waitFor()
-    await page.getByText(/is full|no such domain/).waitFor()
-    await page
-      .getByText(/status \d+:|inventory/)
-      .first()
-      .waitFor()
-    await picture('console-overview', 768)
+  await page.goto(demo.httpUrl)
+  await page.getByRole('heading', { name: /queues?\b.* groups? .*need attention/ }).waitFor()
+  await page.getByText(/is full|no such domain/).waitFor()
+  await page
+    .getByText(/status \d+:|inventory/)
+    .first()
+    .waitFor()
+  await picture('console-overview', 768)
 
-    await page.getByRole('link', { name: 'Queues', exact: true }).click()
-    await page.getByRole('button', { name: /^In trouble [1-9]/ }).waitFor()
-    await page
-      .getByRole('img', { name: /^Done .*, failed/ })
-      .first()
-      .waitFor()
-    await picture('console-queues', 330)
+  await page.getByRole('link', { name: 'Queues', exact: true }).click()
+  await page.getByRole('button', { name: /^In trouble [1-9]/ }).waitFor()
+  await page
+    .getByRole('img', { name: /^Done .*, failed/ })
+    .first()
+    .waitFor()
+  await picture('console-queues', 330)
 
-    await page.getByRole('link', { name: /dead jobs? of shop\/webhooks/ }).click()
-    await page.getByRole('link', { name: /^\d+ jobs? .*status 410/ }).waitFor()
-    await page.getByRole('button', { name: 'Retry all dead' }).waitFor()
-    await picture('console-queue', 768)
+  await page.getByRole('link', { name: /dead jobs? of shop\/webhooks/ }).click()
+  await page.getByRole('link', { name: /^\d+ jobs? .*status 410/ }).waitFor()
+  await page.getByRole('button', { name: 'Retry all dead' }).waitFor()
+  await picture('console-queue', 768)
 
-    await page.getByRole('link', { name: 'Overview' }).click()
-    await page.getByRole('link', { name: /blocked jobs? of shop\/exports/ }).click()
-    await page
-      .getByRole('link', { name: /^catalogue-\d+ / })
-      .first()
-      .click()
-    await page.getByRole('table', { name: 'Children' }).getByRole('progressbar').first().waitFor()
-    await picture('console-job', 860)
+  await page.getByRole('link', { name: 'Overview' }).click()
+  await page.getByRole('link', { name: /blocked jobs? of shop\/exports/ }).click()
+  await page
+    .getByRole('link', { name: /^catalogue-\d+ / })
+    .first()
+    .click()
+  await page.getByRole('table', { name: 'Children' }).getByRole('progressbar').first().waitFor()
+  await picture('console-job', 860)
 
-    await page.getByRole('link', { name: 'Overview' }).click()
-    await page.getByRole('link', { name: 'mailing' }).first().click()
-    await page.getByText('no such domain').first().waitFor()
-    await page.getByText('is full').first().waitFor()
-    await picture('console-group', 720)
+  await page.getByRole('link', { name: 'Overview' }).click()
+  await page.getByRole('link', { name: 'mailing' }).first().click()
+  await page.getByText('no such domain').first().waitFor()
+  await page.getByText('is full').first().waitFor()
+  await picture('console-group', 720)
 
-    await page.getByLabel('Find', { exact: true }).fill('order-1007')
-    await page.keyboard.press('Enter')
-    await page.getByRole('link', { name: /^shop\/invoices \d/ }).click()
-    await page.getByText(/Attempts 1 to 3 failed.*is full/).waitFor()
-    await page.getByRole('button', { name: 'Redrive' }).waitFor()
-    await picture('console-message', 480)
+  await page.getByLabel('Find', { exact: true }).fill('order-1007')
+  await page.keyboard.press('Enter')
+  await page.getByRole('link', { name: /^shop\/invoices \d/ }).click()
+  await page.getByText(/Attempts 1 to 3 failed.*is full/).waitFor()
+  await page.getByRole('button', { name: 'Redrive' }).waitFor()
+  await picture('console-message', 480)
 
-    await page.getByRole('button', { name: 'Redrive' }).click()
-    await page.getByRole('button', { name: 'Yes' }).click()
-    await page.getByText('bookkeeping and mailing are done with it.').waitFor()
-  },
-  MAKES_PICTURES ? 2 * BEFORE_PICTURES_MS : undefined,
-)
+  await page.getByRole('button', { name: 'Redrive' }).click()
+  await page.getByRole('button', { name: 'Yes' }).click()
+  await page.getByText('bookkeeping and mailing are done with it.').waitFor()
+})
