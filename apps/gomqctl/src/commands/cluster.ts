@@ -152,7 +152,7 @@ function columnsOf({ epoch, highWatermark, featureLevel }: ClusterInfo): Columns
     ['LOG END', ({ logEndOffset }) => logEndOffset],
     ['HIGH WATERMARK', () => highWatermark],
     ['LAG', ({ lag }) => lag],
-    ['IN SYNC', (broker, isTable) => yesOrNo(isTable ? countsAsInSync(broker) : broker.isInSync)],
+    ['IN SYNC', (broker) => yesOrNo(countsAsInSync(broker))],
     ['TCP', ({ addresses }) => addresses?.tcp, hasAddresses],
     ['HTTP', ({ addresses }) => addresses?.http, hasAddresses],
     ['REPLICATION', ({ addresses }) => addresses?.replication, hasAddresses],

@@ -17,7 +17,7 @@ const CLUSTER = {
       ...{ startedAtMs: Date.now() - 90_000_000, version: '0.2.0', featureLevelMax: 2 },
     },
     {
-      ...{ id: 'b2', role: 'gone', addresses: null, isInSync: false, logEndOffset: null, lag: null, startedAtMs: null },
+      ...{ id: 'b2', role: 'gone', addresses: null, isInSync: true, logEndOffset: null, lag: null, startedAtMs: null },
       ...{ version: '', featureLevelMax: null },
     },
   ],
