@@ -81,6 +81,8 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
         askPassword()
         throw new RequestError('The password is wrong.')
       }
+      // The password was right, so its prompt has done its work.
+      if (dialog !== undefined && dialog.confirmation === undefined) close()
       throw failure
     }
     void run(() => step(headers).catch(handleFailure), close)

@@ -30,17 +30,18 @@ function useError({ label, name = label, error: own }: TextProps): [object, Comp
 
 /**
  * A text field with its label, for an element of the class `fields`. Further properties go to the input. `onText` gets
- * the text without the spaces around it, unless it is a password.
+ * the text without the spaces around it, unless it is a password or `isExact`.
  */
 export function Field(
   props: TextProps & {
     /** Stands after the input. */ readonly unit?: ComponentChildren
+    /** For a text whose trimmed form may name something else. */ readonly isExact?: boolean
   } & JSX.IntrinsicElements['input'],
 ): JSX.Element {
-  const { label, error: _, unit, value, onText, ...input } = props
+  const { label, error: _, unit, isExact = props.type === 'password', value, onText, ...input } = props
   const [attributes, error] = useError(props)
   const [typed, setTyped] = useState(value)
-  const cleaned = (text: string) => (props.type === 'password' ? text : text.trim())
+  const cleaned = (text: string) => (isExact ? text : text.trim())
   return (
     <div class={unit ? `field amount${value.length > 7 ? ' long' : ''}` : 'field'}>
       <label>

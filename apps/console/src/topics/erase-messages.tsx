@@ -18,6 +18,9 @@ export function EraseButton(props: {
   readonly isSubmit?: boolean
   readonly onDone?: () => void
 }): JSX.Element {
+  const { key, tenant } = props.query
+  const name = key ?? tenant
+  const what = name === undefined ? '' : ` the ${key === undefined ? 'tenant' : 'key'} ${JSON.stringify(name)}`
   return (
     <Change
       label="Erase"
@@ -25,8 +28,8 @@ export function EraseButton(props: {
       confirmation={{
         dryRun: ({ messages, copies }) =>
           messages + copies === 0
-            ? 'Nothing matches. Erase all the same?'
-            : 'Erase permanently, also from the disks and the archive?',
+            ? `Nothing matches${what}. Erase all the same?`
+            : `Erase${what} permanently, also from the disks and the archive?`,
       }}
       operation="eraseMessages"
       input={props.query}
@@ -72,6 +75,7 @@ export function EraseForm(props: Proposed & { readonly onClose: () => void }): J
         label={by === 'key' ? 'The whole key' : 'The tenant'}
         name={by}
         required
+        isExact
         placeholder={by === 'key' ? 'customer-7' : 'acme'}
         value={names[by]}
         onText={(name) => setNames({ ...names, [by]: name })}

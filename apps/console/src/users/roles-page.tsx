@@ -26,7 +26,8 @@ export function RolesPage(): JSX.Element {
         {(roles) => (
           <>
             {closeAdd && <RoleForm onClose={closeAdd} />}
-            {edited && <RoleForm key={edited.name} old={edited} onClose={() => setEdited(undefined)} />}
+            {/* The draft of an older version would bring back what was taken away since. */}
+            {edited && <RoleForm key={JSON.stringify(edited)} old={edited} onClose={() => setEdited(undefined)} />}
             <Table
               label="Roles"
               entries={roles}

@@ -50,7 +50,8 @@ export function UsersPage(): JSX.Element {
         {(users) => (
           <>
             {closeAdd && <UserForm onClose={closeAdd} />}
-            {edited && <UserForm key={edited.name} old={edited} onClose={() => setEdited(undefined)} />}
+            {/* The draft of an older version would bring back what was taken away since. */}
+            {edited && <UserForm key={JSON.stringify(edited)} old={edited} onClose={() => setEdited(undefined)} />}
             <Table
               label="Users"
               entries={users}

@@ -177,11 +177,11 @@ test('a tenant without work gets a quota, which is shown in words and with its u
 })
 
 test('an operator erases the messages of a key and one message, scrubs, and deletes what a client has left', async () => {
-  for (const key of ['ann', 'bo', 'ann', 'cy']) await mq.publish('people', `about ${key}`, { key })
+  for (const key of ['ann ', 'bo', 'ann ', 'ann']) await mq.publish('people', `about ${key}`, { key })
   const page = await open('topics/people')
   await press(page, 'Erase by key')
-  await fill(page, 'The whole key', 'ann')
-  await change(page, 'Erase', '2 messages of people would be erased')
+  await fill(page, 'The whole key', 'ann ')
+  await change(page, 'Erase', /Erase the key "ann " permanently.* 2 messages of people would be erased/)
   await see(page, '2 messages of people are erased.')
   await page
     .getByRole('row', { name: /about bo/ })
@@ -189,7 +189,7 @@ test('an operator erases the messages of a key and one message, scrubs, and dele
     .click()
   await change(page, 'Erase', '1 message of people would be erased')
   await see(page, '1 message of people is erased.')
-  expect(await stored('people')).toMatchObject([{ key: 'cy' }])
+  expect(await stored('people')).toMatchObject([{ key: 'ann' }])
   await follow(page, 'Disk')
   await expect
     .poll(() => rowsOf(page, 'Erasures'))
