@@ -53,7 +53,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'wide-truncation': {
     faults: DEPOSED,
     invariant: /only older copies|the broker goes on|committed is on f\+1 disks|one committed prefix/,
-    seed: 3,
+    seed: 5,
   },
   'unclean-election': { faults: LEFT_BEHIND, invariant: /only older copies|who leads has all that committed/ },
   'forgotten-marks': { faults: OLD_FIRST, invariant: /who leads has all that committed/ },
