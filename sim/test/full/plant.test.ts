@@ -5,6 +5,8 @@ import { PLANTS } from '../../src/plant.js'
 import { type SimulationOptions, simulate } from '../../src/simulation.js'
 
 const SEEDS_MAX = 12
+/** A change of the broker changes each run, and the search may then need all its seeds. */
+const SEARCH_MS_MAX = 600_000
 const STEPS = 100
 /** Enough for a bug that does not depend on a rare fault. */
 const FEW_STEPS = 30
@@ -22,7 +24,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
     seed: 1,
     faults: ['crash'],
   },
-  'no-dedupe': { invariant: /no duplicates/, seed: 1, steps: FEW_STEPS },
+  'no-dedupe': { invariant: /no duplicates/, seed: 2, steps: FEW_STEPS },
   'skipped-offset': { invariant: /no skipped message/, seed: 1, faults: ['cut', 'kill'] },
   'lost-acks': { invariant: /confirmed acks are final/, seed: 1, steps: FEW_STEPS },
   'wide-erasure': { invariant: /no lost write/, seed: 3, steps: FEW_STEPS },
@@ -34,7 +36,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
     seed: 13,
     faults: ['kill', 'crash'],
   },
-  'parted-units': { invariant: /atomic units are whole/, seed: 5, faults: ['crash'] },
+  'parted-units': { invariant: /atomic units are whole/, seed: 8, faults: ['crash'] },
   'shared-file': {
     ...{ invariant: /the broker goes on|no lost write|one value per offset/, seed: 32 },
     ...{ steps: 200, faults: ['sleep'], isGoverned: false },
@@ -42,13 +44,13 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'forgotten-failures': { invariant: /every message is done or dead/, seed: 2, steps: FEW_STEPS },
   'heard-too-late': {
     invariant: /a message is done once|done is final/,
-    seed: 17,
+    seed: 23,
     steps: 500,
     faults: ['member-stands-still'],
   },
   'unacked-results': { invariant: /a message is done once/, seed: 2 },
   'foreign-acks': { invariant: /a client acknowledges its own messages/, seed: 2, steps: FEW_STEPS },
-  'unclaimed-work': { invariant: /members keep their work/, seed: 5, faults: ['cut'] },
+  'unclaimed-work': { invariant: /members keep their work/, seed: 23, faults: ['cut'] },
   'repeated-releases': { invariant: /each delayed message comes once/, seed: 6, steps: 300, faults: ['kill'] },
   'repeated-runs': { invariant: /each run comes once/, seed: 4, steps: 200 },
 }
@@ -67,6 +69,7 @@ it.each(PLANTS)(
     }
     expect(found).toContainEqual(expect.stringMatching(invariant))
   },
+  SEARCH_MS_MAX,
 )
 
 it.each([
