@@ -184,12 +184,14 @@ test('an import right after the deletion of its queue brings back every job, and
 test('an import into another queue says that the ids of its jobs are in use', async () => {
   await using broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)
-  await mq.queue('first').add(1)
+  const [, removed] = await mq.queue('first').addAll([{ value: 1 }, { value: 2 }])
   const input = (await exportOf(broker)).replaceAll('first', 'second')
+  await removed!.remove()
   expect(await gomqctl(broker, ['log', 'import', '--all-jobs'], { input })).toMatchObject({
     code: 65,
     stderr: expect.stringContaining('jobs that will not run: 1; their ids are in use'),
   })
+  expect(await mq.queue('second').job(removed!.id).status()).toMatchObject({ state: 'queued' })
 })
 
 test('an imported flow still spares its duplicates when it is cancelled', async () => {

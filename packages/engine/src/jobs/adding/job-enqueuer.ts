@@ -151,11 +151,12 @@ export class JobEnqueuer {
       if (!jobRulesOf(group).ownsMessages) this.#checkGroup(group, topic, nowMs)
       for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
       for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, group, name, topic, nowMs)
+      // The id of an outbox's job is known before it is sent. As a duplicate, a user of another queue could drop it.
+      const mayBeOfOutbox = connection === undefined || each.isRelayed
       for (const id of each.jobs.ids) {
         if (earlier.has(id)) refuse(`the id ${id} is that of two jobs of the transaction`)
         earlier.add(id)
-        // A duplicate would be dropped, by the act of a user who needs no permission for this group.
-        if ((this.#context.jobs.withId(id)?.attributes.group ?? group) !== group)
+        if (mayBeOfOutbox && (this.#context.jobs.withId(id)?.attributes.group ?? group) !== group)
           refuse(`the id ${id} is that of a job in another ${isOfQueue(group) ? 'queue' : 'group'}; choose a random id`)
       }
     }
